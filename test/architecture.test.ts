@@ -70,6 +70,7 @@ const modules: Readonly<Record<string, Rules>> = {
   'privacy/projects': { packages: ['zod'] },
   'node/reports': { packages: ['zod'] },
   'capture/comparison': { packages: ['zod'] },
+  'capture/recorder': {},
   'answer/starter': { packages: ['yaml', 'zod'] },
   answer: {},
   'agents/hooks': { packages: ['zod'] },

@@ -16,8 +16,7 @@ x-node: &node
   secrets: [memory-url]
   networks: [swarm, database]
 
-x-settings: &settings
-  # No port is published: only these containers and their host reach the nodes, and may join.
+x-settings: &settings # No port is published: only these containers and their host reach the nodes, and may join.
   MCP_SWARM_ADMISSION: open
   MCP_SWARM_DISCOVERY_BOOTSTRAP: node1:7801,node2:7801,node3:7801
   # Otherwise a node on the host finds this swarm, and asks to join it.

@@ -24,7 +24,8 @@
       files: [test]
       check: { any: '(explain|EXPLAIN) ', with: 'tsquery|Bitmap' }
   done: [Another form of a word finds the text, A search takes milliseconds]
-  instead: { a search engine such as OpenSearch or Meilisearch: you need facets and suggestions over many millions of texts }
+  instead:
+    { a search engine such as OpenSearch or Meilisearch: you need facets and suggestions over many millions of texts }
 
 - id: postgres-rename-column
   title: Rename or change a PostgreSQL column without downtime
@@ -95,7 +96,10 @@
     - do: "Apply `enable row level security` and `force row level security`, with a policy `using (tenant_id = current_setting('app.tenant')::uuid)`."
       files: [migrations]
       check: { sql: 'row level security' }
-      beware: ['Superusers and roles with BYPASSRLS ignore policies, as do table owners unless they are forced; give the app its own role.']
+      beware:
+        [
+          'Superusers and roles with BYPASSRLS ignore policies, as do table owners unless they are forced; give the app its own role.',
+        ]
     - do: "Begin each transaction with `select set_config('app.tenant', $1, true)`."
       why: With `true`, the setting ends with the transaction and does not leak into pooled connections.
       files: [src/db]
@@ -109,7 +113,8 @@
 - id: postgres-audit
   title: Keep a history of changed rows in PostgreSQL
   goal: Every change records who made it, when, and the previous values.
-  also: [audit log, change tracking, audit trail with triggers, who changed this record and when, see old values of a row]
+  also:
+    [audit log, change tracking, audit trail with triggers, who changed this record and when, see old values of a row]
   for: { postgresql: '>=12' }
   tags: [postgresql, audit, history]
   steps:
@@ -156,7 +161,13 @@
 - id: sqlite-app
   title: Use SQLite as the database of a small service
   goal: The service keeps its data in one file, with concurrent reads, safe writes and backups.
-  also: [embedded database, SQLite in production, database without a server, keep data in one file without a database server]
+  also:
+    [
+      embedded database,
+      SQLite in production,
+      database without a server,
+      keep data in one file without a database server,
+    ]
   for: { sqlite: '>=3.35' }
   tags: [sqlite, database]
   fits: A single machine, with short write transactions.
@@ -193,7 +204,8 @@
       why: Otherwise a deleted row keeps its name or mail address from being used again.
       files: [migrations]
       check: { sql: 'where .?deleted_at.? is null' }
-      beware: ['Restoring a row then fails if its value was taken meanwhile, and `ON CONFLICT` needs the same `WHERE`.']
+      beware:
+        ['Restoring a row then fails if its value was taken meanwhile, and `ON CONFLICT` needs the same `WHERE`.']
     - do: Read through a view of the rows that are not deleted, created `WITH (security_invoker = true)`.
       why: No query can then forget the condition, and row-level security still applies.
       files: [migrations]
@@ -226,8 +238,12 @@
     - do: Embed the question with the same model, and select with `ORDER BY embedding <=> $1 LIMIT 10`.
       files: [src]
       check: { any: 'embedding *<=>' }
-      beware: ['A `WHERE` is applied after the index and may leave too few rows; set `hnsw.iterative_scan = strict_order` (pgvector 0.8).']
-  done: [Twenty real questions find their passages, EXPLAIN shows the index, Users find only documents that they may read]
+      beware:
+        [
+          'A `WHERE` is applied after the index and may leave too few rows; set `hnsw.iterative_scan = strict_order` (pgvector 0.8).',
+        ]
+  done:
+    [Twenty real questions find their passages, EXPLAIN shows the index, Users find only documents that they may read]
   instead: { full-text search: people search for names and codes }
 
 - id: drizzle-start

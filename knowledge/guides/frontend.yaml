@@ -132,7 +132,14 @@
 - id: react-query
   title: Load and refresh server data in React with TanStack Query
   goal: Components show data, loading and errors with one hook, and data is fetched once for all of them.
-  also: [fetch data from an API in React, client-side caching of requests, replace useEffect fetching, show a spinner and errors while data loads, keep data fresh after a change]
+  also:
+    [
+      fetch data from an API in React,
+      client-side caching of requests,
+      replace useEffect fetching,
+      show a spinner and errors while data loads,
+      keep data fresh after a change,
+    ]
   for: { react: '>=18', '@tanstack/react-query': '>=5' }
   tags: [react, data, fetch]
   steps:
@@ -168,7 +175,10 @@
     - do: Use `button`, `a`, `label` and headings in order, instead of `div` with a click handler.
       why: The browser gives them focus, keyboard handling and a role.
       files: [src]
-      check: { run: "git grep --untracked -qE '<[Bb]utton' -- '*.[jt]sx' && ! git grep --untracked -nE '<(div|span)[^>]* onClick' -- '*.[jt]sx'" }
+      check:
+        {
+          run: "git grep --untracked -qE '<[Bb]utton' -- '*.[jt]sx' && ! git grep --untracked -nE '<(div|span)[^>]* onClick' -- '*.[jt]sx'",
+        }
     - do: Show a visible focus indicator. Move focus into dialogs and back, and to the new page's heading after navigation.
       files: [src]
       check: { any: 'focus-visible' }
@@ -206,7 +216,15 @@
 - id: react-error-boundary
   title: Show a helpful page when a React component fails
   goal: An error in one part leaves the rest usable, and is reported with its stack.
-  also: [error boundary, white screen after an exception, report frontend errors, one broken component takes down the whole page, see errors of users in the browser, a friendly message when a component throws an exception]
+  also:
+    [
+      error boundary,
+      white screen after an exception,
+      report frontend errors,
+      one broken component takes down the whole page,
+      see errors of users in the browser,
+      a friendly message when a component throws an exception,
+    ]
   for: { react: '>=18' }
   tags: [react, errors, monitoring]
   steps:
@@ -271,13 +289,21 @@
     - do: Ask users to reload when a new version is ready, with `registerSW({ onNeedRefresh })` from `virtual:pwa-register` (types in `vite-plugin-pwa/client`).
       files: [src/main.tsx]
       check: { js: 'registerSW\(|useRegisterSW\(' }
-      beware: [Serve the service worker itself without caching; an old one can keep users on an old version indefinitely.]
+      beware:
+        [Serve the service worker itself without caching; an old one can keep users on an old version indefinitely.]
   done: [The app opens offline, A new version arrives with one reload]
 
 - id: react-table
   title: Show thousands of rows smoothly in React
   goal: A long list scrolls without delay, because only the visible rows are in the DOM.
-  also: [virtualized list, windowing for large tables, slow rendering of many items, a table with thousands of rows is slow, scrolling stutters]
+  also:
+    [
+      virtualized list,
+      windowing for large tables,
+      slow rendering of many items,
+      a table with thousands of rows is slow,
+      scrolling stutters,
+    ]
   for: { react: '>=18' }
   tags: [react, performance, virtualization]
   steps:
@@ -320,7 +346,14 @@
 - id: next-seo
   title: Make pages of a Next.js site findable and shareable
   goal: Each page has its own title, description and preview picture, and search engines get a sitemap.
-  also: [SEO metadata, Open Graph tags, sitemap and robots.txt, appear in search engines, preview picture when a link is shared]
+  also:
+    [
+      SEO metadata,
+      Open Graph tags,
+      sitemap and robots.txt,
+      appear in search engines,
+      preview picture when a link is shared,
+    ]
   for: { next: '>=14' }
   tags: [next, seo, metadata]
   steps:
@@ -429,5 +462,9 @@
     - do: 'Define your own values there, such as `@theme { --color-brand: teal; }`, and use them as classes: `bg-brand`.'
       files: [src/index.css]
       check: { css: '@theme', run: npm run build }
-      beware: ['Write class names in full; `bg-${color}` generates no CSS.', 'Your own rules override the classes unless they are in `@layer base`.']
+      beware:
+        [
+          'Write class names in full; `bg-${color}` generates no CSS.',
+          'Your own rules override the classes unless they are in `@layer base`.',
+        ]
   done: [An element with bg-brand has that color in the built app]

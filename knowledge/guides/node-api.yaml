@@ -31,7 +31,14 @@
 - id: fastify-rate-limit
   title: Limit how often clients may call a Fastify API
   goal: A client that sends too many requests gets 429 and is told when to retry.
-  also: [throttle requests per IP address, protect an API against abuse and floods, request quota for API clients, slow down scrapers and bots, too many calls from one client]
+  also:
+    [
+      throttle requests per IP address,
+      protect an API against abuse and floods,
+      request quota for API clients,
+      slow down scrapers and bots,
+      too many calls from one client,
+    ]
   for: { fastify: '>=5' }
   tags: [node, api, rate limit]
   steps:
@@ -45,7 +52,11 @@
     - do: Set a lower limit on expensive routes such as login with the route's `config.rateLimit`, and choose the key with `keyGenerator` (the user id if there is one, otherwise the IP address).
       files: [src/routes]
       check: { js: 'keyGenerator|config:.*rateLimit' }
-      beware: [Behind a proxy every request has the proxy's address until `trustProxy` is set., 'Each instance counts separately unless you pass `redis`.']
+      beware:
+        [
+          Behind a proxy every request has the proxy's address until `trustProxy` is set.,
+          'Each instance counts separately unless you pass `redis`.',
+        ]
     - do: Test that the first request over the limit gets 429 with a `retry-after` header.
       files: [test]
       check: { js: '429', run: npm test }
@@ -55,7 +66,14 @@
 - id: express-rate-limit
   title: Limit how often clients may call an Express API
   goal: A client that sends too many requests gets 429 and is told when to retry.
-  also: [throttle requests per IP address, protect an API against abuse and floods, request quota for API clients, slow down scrapers and bots, too many calls from one client]
+  also:
+    [
+      throttle requests per IP address,
+      protect an API against abuse and floods,
+      request quota for API clients,
+      slow down scrapers and bots,
+      too many calls from one client,
+    ]
   for: { express: '>=4' }
   tags: [node, api, rate limit]
   steps:
@@ -104,12 +122,22 @@
       files: [test]
       check: { js: '401', with: '[Bb]earer', run: npm test }
   done: [A protected route returns 401 without a token, A token works until it expires]
-  instead: { session cookies: the only client is your own website, an identity provider: people should sign in with an existing account }
+  instead:
+    {
+      session cookies: the only client is your own website,
+      an identity provider: people should sign in with an existing account,
+    }
 
 - id: express-sessions
   title: Log users in to an Express app with sessions
   goal: Users sign in with a password, stay signed in with a cookie, and can sign out.
-  also: [authentication for an Express website, sign in and sign out, remember who is logged in, hash and store the passwords of users]
+  also:
+    [
+      authentication for an Express website,
+      sign in and sign out,
+      remember who is logged in,
+      hash and store the passwords of users,
+    ]
   for: { express: '>=4' }
   tags: [node, auth, session, cookie]
   fits: A website whose pages come from the same domain as its API.
@@ -176,7 +204,11 @@
     - do: Add `POST /password/forgot`. Generate a token with `crypto.randomBytes(32)`, store its SHA-256, and email the link. Give the same response whether or not the address is known.
       files: [src/routes/password.js]
       check: { js: 'randomBytes\(32\)', with: '[Ff]orgot|[Rr]eset' }
-      beware: ['Build the link from a configured base URL, never from the Host header.', Rate-limit requests per email address.]
+      beware:
+        [
+          'Build the link from a configured base URL, never from the Host header.',
+          Rate-limit requests per email address.,
+        ]
     - do: Add `POST /password/reset`. In one transaction, claim the unexpired token with `delete … returning`, set the new password hash, and delete all resets and sessions of the user.
       why: After a `select`, two requests at once can both use the link.
       files: [src/routes/password.js]
@@ -189,7 +221,15 @@
 - id: express-roles
   title: Restrict routes to roles and permissions in Express
   goal: Each action is allowed for certain roles, and denied to all others with 403.
-  also: [authorization with RBAC, access control for administrators, permissions per user group, only administrators may change or delete something, who may edit what, users see only their own records]
+  also:
+    [
+      authorization with RBAC,
+      access control for administrators,
+      permissions per user group,
+      only administrators may change or delete something,
+      who may edit what,
+      users see only their own records,
+    ]
   for: { express: '>=4' }
   tags: [node, auth, roles, permissions]
   fits: Users are already authenticated (session or token).
@@ -197,14 +237,25 @@
     - do: 'Write the roles and what they may do in one table in code, by action: `{ admin: ["user:delete", "post:edit"], editor: ["post:edit"] }`.'
       why: Routes check for an action, so a new role changes one file.
       files: [src/permissions.js]
-      check: { js: '[a-z]:(create|edit|update|write|delete)[^a-z:]|(rmissions|RMISSIONS|[Rr]ights) *=', with: '[Rr]ole|admin' }
+      check:
+        {
+          js: '[a-z]:(create|edit|update|write|delete)[^a-z:]|(rmissions|RMISSIONS|[Rr]ights) *=',
+          with: '[Rr]ole|admin',
+        }
     - do: Add a middleware `can(action)` that returns 403 unless the user's role has the action.
       files: [src/permissions.js]
       check: { js: '[Ss]tatus\(403|FORBIDDEN' }
     - do: Put the middleware on every route that changes something, and deny by default where a router has none.
       files: [src/routes]
-      check: { js: '\.(use|post|put|patch|delete)\(.*[^a-zA-Z](can|authorize|require(Role|Permission))\(|^[[:blank:]]*can\(' }
-      beware: [Hiding a button protects nothing; the server must enforce the rule., 'Ownership is a separate check: filter by owner in the query.']
+      check:
+        {
+          js: '\.(use|post|put|patch|delete)\(.*[^a-zA-Z](can|authorize|require(Role|Permission))\(|^[[:blank:]]*can\(',
+        }
+      beware:
+        [
+          Hiding a button protects nothing; the server must enforce the rule.,
+          'Ownership is a separate check: filter by owner in the query.',
+        ]
     - do: Test each role against each action in a loop over the table.
       files: [test]
       check: { js: '[( ]403|FORBIDDEN', with: '[Rr]ole|admin', run: npm test }
@@ -277,7 +328,8 @@
     - do: Return `{ items, next }`, where `next` is the last row's sort values in base64url, or null. Accept it as `?cursor=`, and cap `?limit=` at 100.
       files: [src/routes]
       check: { js: 'query\.cursor|next_?[Cc]ursor|[Cc]ursor.*base64url|base64url.*[Cc]ursor|(en|de)codeCursor' }
-      beware: ['Select `created_at::text as cursor_time` for it: a `Date` drops the microseconds, and rows are skipped.']
+      beware:
+        ['Select `created_at::text as cursor_time` for it: a `Date` drops the microseconds, and rows are skipped.']
     - do: Test that all pages together contain each row once, even when a row is added between two requests.
       files: [test]
       check: { js: '[Cc]ursor[^-]', run: npm test }
@@ -301,7 +353,11 @@
     - do: Detect the file type from its first bytes, give it a random name, and move it to a directory or bucket where nothing is executed.
       why: The file name and content type come from the client and can be anything.
       files: [src/upload.js]
-      check: { js: 'file-type|fileTypeFrom|[Mm]agic|MAGIC|0x(89|ff|FF)|subarray\(0', with: 'randomUUID|randomBytes|uuid|nanoid' }
+      check:
+        {
+          js: 'file-type|fileTypeFrom|[Mm]agic|MAGIC|0x(89|ff|FF)|subarray\(0',
+          with: 'randomUUID|randomBytes|uuid|nanoid',
+        }
     - do: Serve files with `X-Content-Type-Options` set to nosniff, and as attachments unless they are images.
       files: [src/app.js]
       check: { js: 'nosniff|helmet\(' }
@@ -336,7 +392,8 @@
       why: The form can overwrite its key until it expires, and S3 does not compare the type with the content.
       files: [src/routes/upload.js]
       check: { js: 'HeadObjectCommand' }
-  done: [A file reaches the bucket without passing through the server, A file over the limit is rejected by the bucket]
+  done:
+    [A file reaches the bucket without passing through the server, A file over the limit is rejected by the bucket]
   instead: { uploads through the server: files are small and must be checked first }
 
 - id: redis-cache
@@ -366,12 +423,23 @@
       files: [test]
       check: { js: 'cached\(', run: npm test }
   done: [The second request makes no query, The service responds while Redis is down]
-  instead: { a cache in the process: there is one instance and the data is small, HTTP caching headers: the response is the same for everybody }
+  instead:
+    {
+      a cache in the process: there is one instance and the data is small,
+      HTTP caching headers: the response is the same for everybody,
+    }
 
 - id: node-jobs
   title: Run slow work in background jobs with BullMQ
   goal: Requests return immediately; slow work is done by a worker, is retried when it fails, and survives a restart.
-  also: [job queue for Node.js, process tasks asynchronously, worker for long tasks, a long task blocks the web requests, do the work after the response was sent]
+  also:
+    [
+      job queue for Node.js,
+      process tasks asynchronously,
+      worker for long tasks,
+      a long task blocks the web requests,
+      do the work after the response was sent,
+    ]
   for: { bullmq: '>=5' }
   tags: [node, queue, jobs, redis]
   steps:
@@ -500,7 +568,14 @@
 - id: webhook-send
   title: Offer webhooks to your customers
   goal: Customers enter a URL and get signed events, retried until they accept them.
-  also: [call customer systems on events, outgoing webhooks with retries, event callbacks for integrations, notify the systems of customers about events, tell other services when data changes]
+  also:
+    [
+      call customer systems on events,
+      outgoing webhooks with retries,
+      event callbacks for integrations,
+      notify the systems of customers about events,
+      tell other services when data changes,
+    ]
   for: { node: '>=20' }
   tags: [node, webhook, integration]
   steps:
@@ -514,7 +589,11 @@
     - do: 'A worker sends due deliveries with a timeout. It includes an id, a timestamp and an HMAC-SHA-256 of both plus the body, and retries after 1, 5 and 30 minutes, and so on for a day.'
       files: [src/webhook-worker.js]
       check: { js: 'createHmac\(', with: '[Dd]eliver' }
-      beware: [Customers may enter URLs inside your own network (SSRF); reject non-public IP addresses in the URL and in the connection's own `lookup`. An earlier lookup may get another answer., Do not follow redirects.]
+      beware:
+        [
+          Customers may enter URLs inside your own network (SSRF); reject non-public IP addresses in the URL and in the connection's own `lookup`. An earlier lookup may get another answer.,
+          Do not follow redirects.,
+        ]
     - do: Show customers their deliveries with status, and let them redeliver one.
       files: [src/routes/webhooks.js]
       check: { js: 'redeliver|(resend|retry)Delivery' }
@@ -600,7 +679,14 @@
 - id: node-tracing
   title: Trace requests across services with OpenTelemetry
   goal: One trace shows a request through all services and databases, with the time each part took.
-  also: [distributed tracing, find the slow service, spans for Node.js, see where time is lost between microservices, follow one request through all services]
+  also:
+    [
+      distributed tracing,
+      find the slow service,
+      spans for Node.js,
+      see where time is lost between microservices,
+      follow one request through all services,
+    ]
   for: { node: '>=20' }
   tags: [node, tracing, opentelemetry, observability]
   steps:
@@ -637,7 +723,8 @@
     - do: Add `GET /ready`, which runs `SELECT 1` on the database and returns 503 if that fails or takes more than a second.
       files: [src/app.js]
       check: { js: '/read(y|iness)' }
-      beware: ['Do not put the error into the response: the endpoint is public, and the message may name hosts and users.']
+      beware:
+        ['Do not put the error into the response: the endpoint is public, and the message may name hosts and users.']
     - do: Test that `/ready` returns 503 while the database is down, and `/health` still 200.
       files: [test]
       check: { js: '/read(y|iness)', run: npm test }
@@ -653,7 +740,10 @@
     - do: Listen for SIGTERM and SIGINT, and start the shutdown once.
       files: [src/server.js]
       check: { js: 'SIGTERM|closeWithGrace\(' }
-      beware: ['Signals reach the program reliably only if it is started directly: `CMD ["node", "src/server.js"]`, not through npm or a shell.']
+      beware:
+        [
+          'Signals reach the program reliably only if it is started directly: `CMD ["node", "src/server.js"]`, not through npm or a shell.',
+        ]
     - do: From then on, return 503 from the readiness check, and wait a few seconds for the load balancer to notice.
       files: [src/server.js]
       check: { js: '[( ]503[ ),]' }
@@ -672,7 +762,13 @@
 - id: node-config
   title: Read and check configuration from the environment at startup
   goal: All settings are read in one place, checked when the program starts, and typed everywhere else.
-  also: [validate environment variables, .env files, manage app settings, forgotten environment variable breaks production]
+  also:
+    [
+      validate environment variables,
+      .env files,
+      manage app settings,
+      forgotten environment variable breaks production,
+    ]
   for: { node: '>=20' }
   tags: [node, config, environment]
   steps:
@@ -756,7 +852,12 @@
     - do: 'List the allowed origins exactly, from configuration: `origin: ["https://app.example.com"]`. Register it before the routes.'
       files: [src/app.js]
       check: { js: 'origin: *([^ t"]|"h|t[^r])', with: '[Cc]ors' }
-      beware: ['An origin has no path and no trailing slash.', 'With `credentials: true` the origin cannot be `*`.', '`@fastify/cors` allows only GET, HEAD and POST until you set `methods`.']
+      beware:
+        [
+          'An origin has no path and no trailing slash.',
+          'With `credentials: true` the origin cannot be `*`.',
+          '`@fastify/cors` allows only GET, HEAD and POST until you set `methods`.',
+        ]
     - do: Test the preflight request (`OPTIONS` with `Origin` and `Access-Control-Request-Method`) for an allowed and a disallowed origin.
       files: [test]
       check: { js: '[Aa]ccess-[Cc]ontrol', run: npm test }

@@ -8,14 +8,17 @@
     - do: Install `stripe`. Read the secret key and the webhook secret from the environment, on the server only.
       files: [package.json, src/payments.js]
       check: { dep: stripe }
-    - do: 'Save the order, create a session with `stripe.checkout.sessions.create`, with the order''s id as `client_reference_id`, and redirect to its `url` with status 303.'
+    - do: "Save the order, create a session with `stripe.checkout.sessions.create`, with the order's id as `client_reference_id`, and redirect to its `url` with status 303."
       files: [src/payments.js]
       check: { js: 'checkout\.sessions\.create' }
       beware: ['Take prices from your own data, never from the request.']
     - do: Add a webhook route that passes the raw body and the `stripe-signature` header to `stripe.webhooks.constructEvent`.
       files: [src/payments.js]
       check: { js: 'webhooks\.constructEvent' }
-      beware: ['A parsed body fails the signature check. Use `express.raw` before `express.json`, or `await request.text()` in Next.js.']
+      beware:
+        [
+          'A parsed body fails the signature check. Use `express.raw` before `express.json`, or `await request.text()` in Next.js.',
+        ]
     - do: Mark the order as paid on `checkout.session.completed` and `checkout.session.async_payment_succeeded`, unless `payment_status` is `unpaid`.
       why: Anyone can open the success page, and a customer may close the browser before it.
       files: [src/payments.js]
@@ -49,7 +52,8 @@
     - do: Test with a comma, a quote, an accent and a formula in the values.
       files: [test/export.test.js]
       check: { js: '(test|it)\(.*(CSV|csv)', run: npm test }
-  done: [The file opens in a spreadsheet with the right columns and accents, It contains only rows that the user may see]
+  done:
+    [The file opens in a spreadsheet with the right columns and accents, It contains only rows that the user may see]
 
 - id: node-pdf
   title: Generate PDF documents in Node.js
@@ -64,7 +68,8 @@
     - do: 'Write a function that fills a `new PDFDocument({ size: "A4" })`, calls `end()` and returns the document, which is a stream.'
       files: [src/invoice.js]
       check: { js: 'new PDFDocument\(' }
-      beware: ['The standard fonts have only Western European letters. For others, load a font file with `font(path)`.']
+      beware:
+        ['The standard fonts have only Western European letters. For others, load a font file with `font(path)`.']
     - do: 'Send it with `content-type: application/pdf`. Store an issued invoice, and send the stored file from then on.'
       why: An invoice must not change when an address or the layout does.
       files: [src/invoice.js]
@@ -92,14 +97,22 @@
     - do: 'Check codes with `validate({ token, window: 1 })` before you create the session. Store the time step of the last accepted code, refuse it and earlier ones, and limit the attempts for each account.'
       files: [src/second-factor.js]
       check: { js: '(otp|OTP).*\.validate\(' }
-      beware: ['`validate` returns the distance from the current time step (-1, 0 or 1), and null for a wrong code, so compare with null.']
+      beware:
+        [
+          '`validate` returns the distance from the current time step (-1, 0 or 1), and null for a wrong code, so compare with null.',
+        ]
     - do: Show ten random recovery codes once. Store their hashes, and delete each one when it is used.
       files: [src/second-factor.js]
       check: { js: '[Rr]ecovery_?[Cc]ode' }
     - do: Test that a code and a recovery code work once, and that a wrong one is refused.
       files: [test/second-factor.test.js]
       check: { js: '(otp|OTP).*\.generate\(', run: npm test }
-  done: [The password alone does not log in, A used code is refused, A user without the phone can log in with a recovery code]
+  done:
+    [
+      The password alone does not log in,
+      A used code is refused,
+      A user without the phone can log in with a recovery code,
+    ]
   instead: { passkeys: the login must resist phishing }
 
 - id: node-api-keys
@@ -136,7 +149,8 @@
     - do: Install `sharp`.
       files: [package.json]
       check: { dep: sharp }
-      beware: ['It has a binary for each platform; install it inside the container instead of copying node_modules there.']
+      beware:
+        ['It has a binary for each platform; install it inside the container instead of copying node_modules there.']
     - do: 'Convert with `sharp(input).rotate().resize({ width, withoutEnlargement: true }).webp()`.'
       why: The result has no EXIF data, so `rotate()` must apply the orientation first.
       files: [src/images.js]
@@ -207,7 +221,14 @@
 - id: mcp-server
   title: Write an MCP server in Node.js
   goal: A coding agent can call your own functions as tools, by the Model Context Protocol.
-  also: [write an MCP server, build an MCP server, implement an MCP server, custom tool for Claude or Cursor, expose an API to AI agents]
+  also:
+    [
+      write an MCP server,
+      build an MCP server,
+      implement an MCP server,
+      custom tool for Claude or Cursor,
+      expose an API to AI agents,
+    ]
   for: { node: '>=20' }
   tags: [node, mcp, ai]
   steps:
@@ -218,7 +239,8 @@
       why: The model chooses a tool by its description, so say when to use it.
       files: [src/tools.js]
       check: { js: 'registerTool\(' }
-      beware: ['A model may have read its arguments in an untrusted page; never pass them to a shell or into SQL text.']
+      beware:
+        ['A model may have read its arguments in an untrusted page; never pass them to a shell or into SQL text.']
     - do: Connect it to a `StdioServerTransport` from `@modelcontextprotocol/server/stdio`, and add the command to the settings of the agent.
       files: [src/mcp.js]
       check: { js: 'StdioServerTransport|serveStdio' }
@@ -231,13 +253,20 @@
 - id: mcp-connect
   title: Connect an existing MCP server to Claude Code, Cursor or VS Code
   goal: Everyone who clones the repository gets the tools of the server in their editor.
-  also: [add an MCP server to Claude Code, add an MCP server to Cursor, add MCP server to Cursor, install MCP server, use an MCP server in VS Code]
+  also:
+    [
+      add an MCP server to Claude Code,
+      add an MCP server to Cursor,
+      add MCP server to Cursor,
+      install MCP server,
+      use an MCP server in VS Code,
+    ]
   for: { git: '>=2' }
   tags: [mcp, ai]
   steps:
     - do: 'Add the server with its `command` and `args`, or its `url`, to the file of your agent: under `mcpServers` in .mcp.json (Claude Code) or .cursor/mcp.json, and under `servers` in .vscode/mcp.json. Except in Cursor, also set `type`: `http` for a `url`, or `stdio`.'
       files: [.mcp.json]
-      check: { run: "grep -snE '\"(command|url)\"' .mcp.json .cursor/mcp.json .vscode/mcp.json | grep ." }
+      check: { run: 'grep -snE ''"(command|url)"'' .mcp.json .cursor/mcp.json .vscode/mcp.json | grep .' }
       beware: ['A local server runs with your permissions, so name an exact version of its package.']
     - do: 'Commit the file without tokens. Refer to environment variables instead: `${NAME}` in Claude Code, `${env:NAME}` in Cursor and VS Code. Then restart the agent and approve the server.'
       files: [.mcp.json]

@@ -16,7 +16,10 @@
     - do: Set `USER node` and `ENV NODE_ENV=production`, and start the program directly with `CMD ["node","src/server.js"]`.
       files: [Dockerfile]
       check: { docker: '^USER +([^r0]|r[^o])' }
-      beware: ['Handle SIGTERM in the program: as process 1, Node.js ignores it and is killed after ten seconds. `npm start` may not pass it on.']
+      beware:
+        [
+          'Handle SIGTERM in the program: as process 1, Node.js ignores it and is killed after ten seconds. `npm start` may not pass it on.',
+        ]
     - do: Build the image, run it, and send it a request.
       files: [Dockerfile]
       check: { file: Dockerfile, run: docker build -t app-check . }
@@ -25,7 +28,8 @@
 - id: node-ci
   title: Test a Node.js project in GitHub Actions
   goal: Every push and pull request is checked and tested on a clean machine.
-  also: [continuous integration for npm, GitHub workflow, automated checks before merging, cache npm dependencies in CI]
+  also:
+    [continuous integration for npm, GitHub workflow, automated checks before merging, cache npm dependencies in CI]
   for: { node: '>=20' }
   tags: [node, ci, github]
   steps:
@@ -42,7 +46,8 @@
     - do: Require the job in a ruleset for the main branch.
       why: Otherwise a failing change can be merged.
       files: [CONTRIBUTING.md]
-      check: { run: "gh api 'repos/{owner}/{repo}/rules/branches/main' --jq '.[].type' | grep required_status_checks" }
+      check:
+        { run: "gh api 'repos/{owner}/{repo}/rules/branches/main' --jq '.[].type' | grep required_status_checks" }
   done: [A pull request with a failing test cannot be merged]
 
 - id: npm-workspaces
@@ -112,10 +117,13 @@
       why: Each converted file then imports only typed code.
       files: [src]
       check: { run: "git ls-files -co --exclude-standard '*.ts' '*.tsx' | grep -v '[.]d[.]ts$'" }
-      beware: [Imports must use the real extension (`./a.ts`) when Node.js runs the sources directly; set `allowImportingTsExtensions` for that.]
+      beware:
+        [
+          Imports must use the real extension (`./a.ts`) when Node.js runs the sources directly; set `allowImportingTsExtensions` for that.,
+        ]
     - do: When all files are converted, remove `allowJs`.
       files: [tsconfig.json]
-      check: { run: "grep -sq strict tsconfig.json && ! grep -q '\"allowJs\": *true' tsconfig.json" }
+      check: { run: 'grep -sq strict tsconfig.json && ! grep -q ''"allowJs": *true'' tsconfig.json' }
   done: [tsc reports nothing, CI fails on a type error]
 
 - id: node-lint
@@ -128,7 +136,10 @@
     - do: Install `eslint`, `@eslint/js`, `globals`, `prettier` and, for TypeScript, `typescript-eslint`.
       files: [package.json]
       check: { dep: eslint }
-      beware: ['typescript-eslint 8 does not install beside TypeScript 7; add `typescript@6` to the command, or use oxlint.']
+      beware:
+        [
+          'typescript-eslint 8 does not install beside TypeScript 7; add `typescript@6` to the command, or use oxlint.',
+        ]
     - do: Write eslint.config.js with the recommended rules and `globals.node` or `globals.browser` in `languageOptions.globals`, and ignore build output.
       files: [eslint.config.js]
       check: { file: '*eslint.config.*' }
@@ -149,7 +160,13 @@
 - id: vitest-unit
   title: Add unit tests with Vitest
   goal: Functions are tested in milliseconds while you write, and in CI with coverage.
-  also: [set up a test runner for TypeScript, first tests for an existing project, mock modules in tests, make sure a function keeps working]
+  also:
+    [
+      set up a test runner for TypeScript,
+      first tests for an existing project,
+      mock modules in tests,
+      make sure a function keeps working,
+    ]
   for: { vitest: '>=3' }
   tags: [javascript, typescript, test]
   steps:
@@ -202,21 +219,38 @@
   steps:
     - do: Install `husky` and `lint-staged` and run `npx husky init`. In Python projects use `pre-commit`.
       files: [package.json]
-      check: { run: "ls -d .husky .pre-commit-config.yaml 2>/dev/null | grep . || grep -Hsn '\"pre-commit\":' package.json" }
+      check:
+        {
+          run: 'ls -d .husky .pre-commit-config.yaml 2>/dev/null | grep . || grep -Hsn ''"pre-commit":'' package.json',
+        }
     - do: Configure the commands for each file type, such as the formatter for `*.{js,ts,css}`.
       files: [package.json, .pre-commit-config.yaml]
-      check: { run: "grep -snE '[*].*:.*(prettier|lint|biome|fmt)|lint-staged\": *[{]|^ *- id:' package.json .lintstagedrc* lint-staged.config.* .pre-commit-config.yaml | grep ." }
+      check:
+        {
+          run: 'grep -snE ''[*].*:.*(prettier|lint|biome|fmt)|lint-staged": *[{]|^ *- id:'' package.json .lintstagedrc* lint-staged.config.* .pre-commit-config.yaml | grep .',
+        }
     - do: Replace `npm test` in .husky/pre-commit with `npx lint-staged`, and leave tests to CI.
       why: People skip a slow hook with --no-verify.
       files: [.husky/pre-commit]
-      check: { run: "grep -HsnE 'lint-staged|hooks:' .husky/pre-commit .pre-commit-config.yaml | grep . || grep -Hsn '\"pre-commit\":' package.json" }
+      check:
+        {
+          run: 'grep -HsnE ''lint-staged|hooks:'' .husky/pre-commit .pre-commit-config.yaml | grep . || grep -Hsn ''"pre-commit":'' package.json',
+        }
       beware: [A hook can be skipped; CI must run the same checks.]
   done: [A badly formatted file is fixed or rejected on commit]
 
 - id: node-request-client
   title: Call other HTTP services reliably from Node.js
   goal: Every call to another service has a timeout, is retried only where that is safe, and fails with a clear error.
-  also: [fetch with retries, timeouts and backoff for API calls, circuit breaker, another service is slow or fails sometimes, calls to a partner API hang, a request to a provider times out]
+  also:
+    [
+      fetch with retries,
+      timeouts and backoff for API calls,
+      circuit breaker,
+      another service is slow or fails sometimes,
+      calls to a partner API hang,
+      a request to a provider times out,
+    ]
   for: { node: '>=20' }
   tags: [node, http, retry, timeout]
   steps:

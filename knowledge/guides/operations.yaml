@@ -1,7 +1,14 @@
 - id: compose-dev
   title: Run the services of a project locally with Docker Compose
   goal: One command starts database, cache and mail catcher for development, and another removes them.
-  also: [local development environment, docker-compose for developers, start dependencies of an app, start PostgreSQL and Redis on my machine, run all backing services with one command]
+  also:
+    [
+      local development environment,
+      docker-compose for developers,
+      start dependencies of an app,
+      start PostgreSQL and Redis on my machine,
+      run all backing services with one command,
+    ]
   for: { docker: '>=24' }
   tags: [docker, compose, development]
   steps:
@@ -53,16 +60,23 @@
 - id: kubernetes-secrets
   title: Manage secrets outside the code
   goal: No secret is in the repository or in an image; each can be rotated without a release.
-  also: [secret management, store API keys and credentials safely, rotate credentials, where to keep passwords of the production system]
+  also:
+    [
+      secret management,
+      store API keys and credentials safely,
+      rotate credentials,
+      where to keep passwords of the production system,
+    ]
   for: { git: '>=2' }
   tags: [secrets, security, config]
   steps:
     - do: Choose one place to store them, such as your cloud's secret manager, Vault, or files encrypted with sops and age.
       files: [.sops.yaml]
-      check: { notes: '^(sops|creation_rules):|VAULT_ADDR|[Ss]ecrets?[-_ ]?[Mm]anager|[Kk]ey ?[Vv]ault|ExternalSecret' }
+      check:
+        { notes: '^(sops|creation_rules):|VAULT_ADDR|[Ss]ecrets?[-_ ]?[Mm]anager|[Kk]ey ?[Vv]ault|ExternalSecret' }
     - do: Have the platform inject them as files or environment variables at startup, and list their names in .env.example.
       files: [.env.example]
-      check: { run: "ls .env.example .env.sample .env.template .example.env 2>/dev/null | grep ." }
+      check: { run: 'ls .env.example .env.sample .env.template .example.env 2>/dev/null | grep .' }
     - do: Ignore `.env` and keys in git, and scan the history with gitleaks.
       files: [.gitignore]
       check: { in: .gitignore, text: '^[*/]*[.]env' }
@@ -70,13 +84,23 @@
     - do: Give each service its own credentials, and document how to rotate each while old and new are both valid.
       why: You can then contain a leak without downtime, and see which service leaked.
       files: [docs/secrets.md]
-      check: { notes: '([Ss]ecret|[Kk]ey|[Cc]redential)s? rotation|[Rr]otat[a-z]+ [a-zA-Z ]{0,20}(secret|key|credential|password)' }
+      check:
+        {
+          notes: '([Ss]ecret|[Kk]ey|[Cc]redential)s? rotation|[Rr]otat[a-z]+ [a-zA-Z ]{0,20}(secret|key|credential|password)',
+        }
   done: [gitleaks finds nothing, Rotating a password needs no release]
 
 - id: secret-scan
   title: Keep secrets out of a git repository
   goal: A password or key is blocked before it is pushed, and old ones in the history are found.
-  also: [secret scanning, detect leaked credentials, gitleaks in CI, prevent commits with API keys or passwords, a token was pushed by accident]
+  also:
+    [
+      secret scanning,
+      detect leaked credentials,
+      gitleaks in CI,
+      prevent commits with API keys or passwords,
+      a token was pushed by accident,
+    ]
   for: { git: '>=2' }
   tags: [git, security, secrets, ci]
   steps:
@@ -87,7 +111,7 @@
     - do: List the fingerprints of harmless findings in .gitleaksignore, each below a comment with the reason.
       files: [.gitleaksignore]
       check: { run: ls .gitleaksignore .gitleaks.toml 2>/dev/null | grep . }
-    - do: 'Run it in CI for each pull request, after a checkout with `fetch-depth: 0`. Run `gitleaks git --pre-commit --staged` (before 8.19, `protect --staged`) in a pre-commit hook, and enable your Git host''s push protection.'
+    - do: "Run it in CI for each pull request, after a checkout with `fetch-depth: 0`. Run `gitleaks git --pre-commit --staged` (before 8.19, `protect --staged`) in a pre-commit hook, and enable your Git host's push protection."
       why: The hook stops a secret before it is pushed; CI catches commits made without the hook.
       files: [.github/workflows]
       check: { in: .github/workflows, text: 'gitleaks|trufflehog' }
@@ -109,7 +133,10 @@
     - do: Run `certbot --nginx -d example.com`, which gets the certificate, changes the block and redirects HTTP.
       files: [nginx/site.conf]
       check: { any: 'ssl_certificate' }
-      beware: [Try `certbot certonly --nginx --dry-run` first; five failed validations block you for up to an hour. `--staging` installs an untrusted certificate.]
+      beware:
+        [
+          Try `certbot certonly --nginx --dry-run` first; five failed validations block you for up to an hour. `--staging` installs an untrusted certificate.,
+        ]
     - do: Check the renewal with `certbot renew --dry-run`, and watch the expiry date from outside.
       files: [docs/server.md]
       check: { notes: 'certbot renew' }
@@ -132,11 +159,17 @@
       check: { run: ls .github/dependabot.yml renovate.json .github/renovate.json 2>/dev/null | grep . }
     - do: Group minor and patch updates into one pull request, and keep major ones separate.
       files: [.github/dependabot.yml]
-      check: { run: "grep -snE 'groups:|groupName|group:' .github/dependabot.yml renovate.json .github/renovate.json | grep ." }
+      check:
+        {
+          run: "grep -snE 'groups:|groupName|group:' .github/dependabot.yml renovate.json .github/renovate.json | grep .",
+        }
     - do: Wait a few days before adopting a new version (`cooldown`, `minimumReleaseAge`).
       why: Compromised packages are usually detected within days.
       files: [.github/dependabot.yml]
-      check: { run: "grep -snE 'cooldown|minimumReleaseAge' .github/dependabot.yml renovate.json .github/renovate.json | grep ." }
+      check:
+        {
+          run: "grep -snE 'cooldown|minimumReleaseAge' .github/dependabot.yml renovate.json .github/renovate.json | grep .",
+        }
     - do: Merge patches automatically (`gh pr merge --auto`, or `automerge` in Renovate) only when the tests would catch a regression.
       files: [.github/workflows]
       check: { run: "grep -rsnE 'auto-?merge|merge .*--auto' .github renovate.json | grep ." }
@@ -146,7 +179,8 @@
 - id: github-deploy
   title: Deploy automatically from GitHub Actions
   goal: Each merge deploys to staging automatically, and to production after approval, with the same artifact for both.
-  also: [continuous delivery, deployment pipeline, release to staging and production, ship to the server after each merge]
+  also:
+    [continuous delivery, deployment pipeline, release to staging and production, ship to the server after each merge]
   for: { github: '*' }
   tags: [github, deploy, ci, release]
   steps:
@@ -160,10 +194,13 @@
     - do: 'Log in to the cloud with OpenID Connect (`permissions: { contents: read, id-token: write }`), without stored keys.'
       files: [.github/workflows/deploy.yml]
       check: { in: .github/workflows, text: 'role-to-assume|workload_identity_provider|azure/login' }
-      beware: ['Limit the cloud''s trust policy to your repository and environment, or other workflows can log in.']
+      beware: ["Limit the cloud's trust policy to your repository and environment, or other workflows can log in."]
     - do: Check the service's health and version after each deployment, and roll back if the check fails.
       files: [.github/workflows/deploy.yml]
-      check: { run: "git grep --untracked -nE --all-match -e 'curl |rollout status' -e 'environment:' -- .github/workflows | grep -E 'curl |rollout status'" }
+      check:
+        {
+          run: "git grep --untracked -nE --all-match -e 'curl |rollout status' -e 'environment:' -- .github/workflows | grep -E 'curl |rollout status'",
+        }
       beware: ['Never run two deployments at once; use `concurrency` without cancelling.']
   done: [A merge reaches staging with no manual step, The previous version can be deployed with one click]
 
@@ -190,7 +227,14 @@
 - id: terraform-start
   title: Manage cloud infrastructure with Terraform
   goal: Servers, networks and databases are described in the repository; changes are reviewed as plans.
-  also: [infrastructure as code, OpenTofu setup, remote state, create servers from code instead of clicking, describe AWS or Azure resources as code]
+  also:
+    [
+      infrastructure as code,
+      OpenTofu setup,
+      remote state,
+      create servers from code instead of clicking,
+      describe AWS or Azure resources as code,
+    ]
   for: { terraform: '>=1.5' }
   tags: [terraform, cloud, infrastructure]
   steps:
@@ -207,7 +251,11 @@
     - do: For each pull request, run `terraform init`, `fmt -check -recursive`, `validate` and `plan -out=tfplan`. Apply that file after the merge.
       files: [.github/workflows]
       check: { in: .github/workflows, text: 'terraform|tofu' }
-      beware: ['Read the plan for "must be replaced"; for a database that means its data is gone.', A saved plan contains secrets; keep it private.]
+      beware:
+        [
+          'Read the plan for "must be replaced"; for a database that means its data is gone.',
+          A saved plan contains secrets; keep it private.,
+        ]
     - do: Set `lifecycle { prevent_destroy = true }` on databases and buckets.
       files: [infra]
       check: { any: 'prevent_destroy' }
@@ -217,7 +265,15 @@
 - id: load-test
   title: Load-test a web service with k6
   goal: You know how many requests the service can handle, what breaks first, and whether a change made it slower.
-  also: [performance test, stress test an API, benchmark throughput and latency, how many users can our server take, find out what breaks under load, how many requests per second can we handle]
+  also:
+    [
+      performance test,
+      stress test an API,
+      benchmark throughput and latency,
+      how many users can our server take,
+      find out what breaks under load,
+      how many requests per second can we handle,
+    ]
   for: { k6: '*' }
   tags: [performance, test, load]
   steps:
@@ -240,7 +296,14 @@
 - id: uptime-alerts
   title: Get alerted when a service is down or slow
   goal: The right person is alerted within minutes when users are affected, and not otherwise.
-  also: [uptime monitoring, on-call alerts, service level objectives, know when the site is down, get an alert when errors rise]
+  also:
+    [
+      uptime monitoring,
+      on-call alerts,
+      service level objectives,
+      know when the site is down,
+      get an alert when errors rise,
+    ]
   for: { prometheus: '*' }
   tags: [monitoring, alert, observability]
   steps:

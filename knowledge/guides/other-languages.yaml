@@ -83,7 +83,11 @@
     - do: 'Write src/main/resources/db/migration/V1__first_tables.sql.'
       files: [src/main/resources/db/migration]
       check: { run: 'ls src/main/resources/db/migration/V*__*.sql 2>/dev/null | grep .' }
-      beware: [Never edit a migration that has run; Flyway compares its checksum., 'If the database already has these tables, start once with `spring.flyway.baseline-on-migrate=true`, which skips V1.']
+      beware:
+        [
+          Never edit a migration that has run; Flyway compares its checksum.,
+          'If the database already has these tables, start once with `spring.flyway.baseline-on-migrate=true`, which skips V1.',
+        ]
     - do: 'Set `spring.jpa.hibernate.ddl-auto: validate`.'
       why: Otherwise Hibernate may change tables by itself.
       files: [src/main/resources/application.yml]
@@ -146,7 +150,8 @@
 - id: rust-cli
   title: Write a command-line tool in Rust with clap
   goal: A single binary that has help text, and works in pipes and scripts.
-  also: [terminal program in Rust, argument parsing with clap derive, subcommands, command in Rust that takes arguments]
+  also:
+    [terminal program in Rust, argument parsing with clap derive, subcommands, command in Rust that takes arguments]
   for: { rust: '>=1.75' }
   tags: [rust, cli]
   steps:
@@ -233,7 +238,14 @@
 - id: rails-jobs
   title: Run slow work in background jobs in Rails
   goal: Requests return immediately; slow work is done by a worker, and is retried when it fails.
-  also: [Active Job setup, Sidekiq or Solid Queue, asynchronous tasks in Ruby, a long task blocks the web requests, do the work after the response was sent]
+  also:
+    [
+      Active Job setup,
+      Sidekiq or Solid Queue,
+      asynchronous tasks in Ruby,
+      a long task blocks the web requests,
+      do the work after the response was sent,
+    ]
   for: { rails: '>=7' }
   tags: [ruby, rails, queue, jobs]
   steps:

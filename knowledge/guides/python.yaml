@@ -27,7 +27,13 @@
 - id: fastapi-auth
   title: Protect FastAPI routes with a login and tokens
   goal: Users log in with a password and get a short-lived token; protected routes return 401 without it.
-  also: [authentication for a Python API, bearer token dependency, current user in FastAPI, hash and store the passwords of users]
+  also:
+    [
+      authentication for a Python API,
+      bearer token dependency,
+      current user in FastAPI,
+      hash and store the passwords of users,
+    ]
   for: { fastapi: '>=0.100' }
   tags: [python, auth, jwt]
   steps:
@@ -99,7 +105,14 @@
 - id: fastapi-rate-limit
   title: Limit how often clients may call a FastAPI service
   goal: A client that sends too many requests gets 429 and is told when to retry.
-  also: [throttle requests in Python, slowapi, request quota per user, slow down scrapers and bots, too many calls from one client]
+  also:
+    [
+      throttle requests in Python,
+      slowapi,
+      request quota per user,
+      slow down scrapers and bots,
+      too many calls from one client,
+    ]
   for: { fastapi: '>=0.100' }
   tags: [python, api, rate limit]
   steps:
@@ -109,7 +122,10 @@
     - do: 'Create a `Limiter(key_func=get_remote_address, headers_enabled=True)`, put it on `app.state.limiter`, and add its handler for `RateLimitExceeded`.'
       files: [app/main.py]
       check: { py: 'Limiter\(' }
-      beware: ['Behind a proxy start uvicorn with --proxy-headers and --forwarded-allow-ips, or all clients share one limit.']
+      beware:
+        [
+          'Behind a proxy start uvicorn with --proxy-headers and --forwarded-allow-ips, or all clients share one limit.',
+        ]
     - do: 'Put `@limiter.limit("5/minute")` below the route decorator of expensive routes; they need the parameters `request: Request` and `response: Response`.'
       files: [app/routes]
       check: { py: 'limiter\.limit\(' }
@@ -141,7 +157,8 @@
       check: { py: 'naming_convention' }
     - do: 'Generate a migration with `alembic revision --autogenerate -m "what"`, then review and correct it.'
       files: [migrations/versions]
-      check: { run: "git ls-files -co --exclude-standard '*migrations/versions/*.py' '*alembic/versions/*.py' | grep ." }
+      check:
+        { run: "git ls-files -co --exclude-standard '*migrations/versions/*.py' '*alembic/versions/*.py' | grep ." }
       beware: ['A renamed column is generated as drop and add, which loses its data.']
     - do: Run `alembic upgrade head` before the new version starts, and `alembic check` in CI.
       files: [.github/workflows]
@@ -151,7 +168,14 @@
 - id: celery-jobs
   title: Run slow work in background jobs with Celery
   goal: Requests return immediately; slow work is done by a worker, and is retried when it fails.
-  also: [task queue for Python, asynchronous tasks, worker for long computations, a long computation blocks the web requests, generate reports in the background]
+  also:
+    [
+      task queue for Python,
+      asynchronous tasks,
+      worker for long computations,
+      a long computation blocks the web requests,
+      generate reports in the background,
+    ]
   for: { celery: '>=5' }
   tags: [python, queue, jobs, redis]
   steps:
@@ -178,7 +202,13 @@
 - id: pytest-tests
   title: Test a Python project with pytest
   goal: The tests run with one command, each with fresh data, and fail for one reason.
-  also: [unit tests in Python, fixtures and parametrized tests, first tests for legacy code, make sure Python functions keep working]
+  also:
+    [
+      unit tests in Python,
+      fixtures and parametrized tests,
+      first tests for legacy code,
+      make sure Python functions keep working,
+    ]
   for: { pytest: '>=7' }
   tags: [python, test, pytest]
   steps:
@@ -260,7 +290,8 @@
     - do: Install `build`, run `python -m build`, and install the wheel in a new environment.
       files: [pyproject.toml]
       check: { in: pyproject.toml, text: '^\[build-system\]', run: python -m build }
-      beware: ['Hatchling leaves out what .gitignore lists, and puts all other files in the source archive, even .env.']
+      beware:
+        ['Hatchling leaves out what .gitignore lists, and puts all other files in the source archive, even .env.']
     - do: 'On PyPI, add a workflow that runs on tags as a trusted publisher. Publish with pypa/gh-action-pypi-publish, in a job with the permission `id-token: write`.'
       files: [.github/workflows/publish.yml]
       check: { in: .github/workflows, text: 'pypi-publish|twine' }
@@ -292,7 +323,13 @@
 - id: python-cli
   title: Write a command-line tool in Python
   goal: The tool runs by name, has help text, and works in pipes and scripts.
-  also: [argparse or Typer program, terminal command in Python, subcommands and options, turn a Python script into a command]
+  also:
+    [
+      argparse or Typer program,
+      terminal command in Python,
+      subcommands and options,
+      turn a Python script into a command,
+    ]
   for: { python: '>=3.10' }
   tags: [python, cli]
   steps:
@@ -328,7 +365,11 @@
     - do: Write a serializer with an explicit field list, and a viewset whose `get_queryset` returns only what the user may see.
       files: [serializers.py, views.py]
       check: { py: 'ModelSerializer' }
-      beware: ['`fields = "__all__"` also exposes columns that are added later.', 'Use `select_related` and `prefetch_related`, or each row causes extra queries.']
+      beware:
+        [
+          '`fields = "__all__"` also exposes columns that are added later.',
+          'Use `select_related` and `prefetch_related`, or each row causes extra queries.',
+        ]
     - do: Register it with a router in urls.py, with a `basename`.
       files: [urls.py]
       check: { py: 'Router\(' }
@@ -353,7 +394,10 @@
     - do: 'Use `cache.get_or_set(key, make, seconds)` for results, and `cache_page` for whole pages that do not depend on the user.'
       files: [views.py]
       check: { py: 'get_or_set\(|cache_page\(' }
-      beware: ['`cache_page` shows one user''s page to others, because middleware sets `Vary` too late. For a personal page, put `@vary_on_cookie` below it.']
+      beware:
+        [
+          "`cache_page` shows one user's page to others, because middleware sets `Vary` too late. For a personal page, put `@vary_on_cookie` below it.",
+        ]
     - do: Delete the key where the data is saved.
       files: [models.py]
       check: { py: 'cache\.delete' }
@@ -385,7 +429,15 @@
 - id: python-uv
   title: Manage a Python project with uv
   goal: Everyone gets the same virtual environment from uv.lock.
-  also: [switch from pip to uv, migrate from pip to uv, migrate to uv, use uv, replace requirements.txt with uv, manage dependencies with uv]
+  also:
+    [
+      switch from pip to uv,
+      migrate from pip to uv,
+      migrate to uv,
+      use uv,
+      replace requirements.txt with uv,
+      manage dependencies with uv,
+    ]
   for: { python: '>=3.10' }
   tags: [python, uv]
   steps:

@@ -40,12 +40,19 @@ import {
   type ShownFix,
   workedOf,
 } from './applied.ts'
-import { briefly, type CaptureEntry, type CaptureLog } from './capture-log.ts'
+import { briefly, type CaptureEntry, type Captures } from './captures.ts'
 import { type Cause, causeOf, changesOf, FILES_MAX, isEdit } from './cause.ts'
-import { type Attempt, Failures, isDuring, type Failure as OpenFailure, SLACK_MS } from './failures.ts'
+import {
+  type Attempt,
+  Failures,
+  isDuring,
+  type FollowedFailure as OpenFailure,
+  otherErrorsIn,
+  SLACK_MS,
+  withRepaired,
+} from './failures.ts'
 import { ignoredThatMatter } from './file-kinds.ts'
 import { causeInWords, fixOf, quoted } from './fix.ts'
-import type { History } from './history.ts'
 import { followsOwnEdits } from './own-work.ts'
 import { type Reason, RESULTS } from './reasons.ts'
 import {
@@ -63,7 +70,7 @@ import { findAffectedFolders } from './subfolders.ts'
 import { hasUserStep } from './transcripts.ts'
 
 /** A command of an agent, or of a person under `mcp-swarm run`. */
-export interface CommandRun extends Attempt, Pick<Period, 'isUnfinished' | 'isUpToDate'> {
+export interface CommandRun extends Attempt, Pick<Period, 'isLate' | 'isUnfinished' | 'isUpToDate'> {
   /** Start of the command, milliseconds since 1970; its end if the start is unknown. */
   readonly startedAt?: number | undefined
   /** When its end was reported. An agent may edit files while a slow lookup of the error delays capture. */
@@ -102,7 +109,7 @@ export interface Lesson {
 }
 
 /** The folders whose project files apply to a fix or an outcome, that of its command first. */
-interface Place extends Pick<CommandRun, 'isKept'> {
+interface FixFolders extends Pick<CommandRun, 'isKept'> {
   readonly folders: readonly string[]
 }
 
@@ -114,21 +121,20 @@ interface Taught {
 
 /** Decides what leaves this machine: see `src/privacy/projects`. */
 export interface CaptureBoundary {
-  save(item: NewItem, place: Place): Promise<Shared & Pick<Taught, 'withheld'> & { readonly waits?: true }>
+  save(item: NewItem, place: FixFolders): Promise<Shared & Pick<Taught, 'withheld'> & { readonly waits?: true }>
   amend(
     id: ItemId,
     change: { readonly solution: { readonly cause: string } } | { readonly tags: string[] },
-    place: Place,
+    place: FixFolders,
   ): Promise<Pick<Taught, 'withheld'> | undefined>
-  report(outcome: OutcomeInput, place: Place): Promise<unknown>
+  report(outcome: OutcomeInput, place: FixFolders): Promise<unknown>
 }
 
 interface Parts {
   readonly boundary: CaptureBoundary
   readonly ask: Ask
   readonly snapshots: Snapshots
-  readonly history: History
-  readonly log: CaptureLog
+  readonly captures: Captures
   readonly clock: Clock
   /** The setting `share.visibility`. */
   readonly visibility?: Visibility
@@ -157,7 +163,7 @@ interface Recorded {
   /** The last change of the commit that is checked out. */
   move?: Move | undefined
 }
-type Failure = OpenFailure & Recorded
+type FollowedFailure = OpenFailure & Recorded
 
 interface WantedLesson {
   /** Returns the item that has the lesson; undefined if that is gone. */
@@ -175,7 +181,6 @@ const WHERE: Readonly<Record<Visibility | 'waits', string>> = {
   swarm: 'Shared with the team.',
 }
 const OUTPUT_CHARS = 64 * 1024
-const PROBLEM_CHARS = 80
 /** Steps after a failure before which edits are listed. A fix has fewer, and a mistyped command never passes. */
 const LISTED_STEPS_MAX = 6
 /** `run` has no session: a person's own work is what they have edited within a working day, and not committed. */
@@ -183,12 +188,12 @@ const WORKING_MS = 8 * HOUR_MS
 /** Drafts, and captures that wait for their lesson. */
 const WAITING_MAX = 20
 /** With these reasons something may have helped, but only whoever did it can say what. */
-const UNTOLD: ReadonlySet<Reason> = new Set(['chance', 'large', 'unsafe', 'unseen'])
+const UNTOLD: ReadonlySet<Reason> = new Set(['chance', 'large', 'late', 'others', 'unsafe', 'unseen'])
 
 /** Records failures, changes and successes of commands, and saves as a fix what made a failing command succeed. */
 export class Capture {
   readonly #parts: Parts
-  readonly #failures = new Failures<Recorded>(({ id }, why) => this.#parts.log.update(id, why))
+  readonly #failures = new Failures<Recorded>(({ id }, why) => this.#parts.captures.update(id, why))
   readonly #drafts = new RecentMap<string, () => Promise<Captured | undefined>>(WAITING_MAX)
   readonly #lessons = new RecentMap<string, WantedLesson>(WAITING_MAX)
 
@@ -197,15 +202,17 @@ export class Capture {
   }
 
   /** Lists the edits so far before a step or the failed command, which may write the same files. */
-  async starting(given: Command): Promise<void> {
+  async starting(given: CommandRun): Promise<void> {
     using _snapshots = this.#holdSnapshots()
-    const [now, line] = [this.#parts.clock.now(), resolveCommandLinks(given)]
-    const isWriter = (one: Failure): boolean =>
+    const [now, line] = [given.startedAt ?? this.#parts.clock.now(), resolveCommandLinks(given)]
+    const isWriter = (one: FollowedFailure): boolean =>
       line.command.endsWith(one.ran.command) ||
       (one.steps.filter(({ isSpent }) => !isSpent).length < LISTED_STEPS_MAX &&
         stepsIn(one, line, { from: now, to: now }).length > 0)
     const root = findProjectRoot(line.cwd)
     const failures = this.#failures.all().filter((one) => one.root === root)
+    // `run` says later when its command started.
+    if (line.isLate) return failures.forEach((one) => (one.doubt ??= line.session === undefined ? undefined : 'late'))
     for (const one of failures) one.isReset ||= !one.rebuilt.every(existsSync)
     if (root === undefined || !failures.some(isWriter) || isHandEdit(line.command)) return
     for (const { at, file } of await this.#parts.snapshots.listWritten(root))
@@ -220,7 +227,7 @@ export class Capture {
       if (isWithin(root, path)) edited.add(relativePath(root, path))
   }
 
-  /** `read`: the problem in the output, if the caller has it. */
+  /** Opens a failure at once, and resolves when the project is read. `read`: the problem in the output. */
   async failed(
     given: CommandRun,
     output: string,
@@ -230,16 +237,16 @@ export class Capture {
     using _snapshots = this.#holdSnapshots()
     const [line, period] = [resolveCommandLinks(given), this.#ended(given)]
     const root = findProjectRoot(line.cwd)
-    if (root === undefined || line.mode === 'off' || (await this.#parts.modeOf(line.cwd)) === 'off') return
+    if (root === undefined || line.mode === 'off') return
     const [id, problem] = [`c${randomBytes(3).toString('hex')}`, answer.problem?.message ?? '']
     const entry = { id, root: findMainFolder(root), command: line.command, problem, at: period.to }
     if (answer.problem === null) {
       const { mode } = await this.#placeOf({ last: line, output, root }, await findCopiedSubfolders(root))
-      return mode === 'off' ? undefined : this.#parts.log.add({ ...entry, result: 'no-error' })
+      return mode === 'off' ? undefined : this.#parts.captures.add({ ...entry, result: 'no-error' })
     }
-    const test = failedTestOf(read)
+    const [test, others] = [failedTestOf(read), otherErrorsIn(read)]
     // Copied, because a slice of a string keeps the whole log in memory. A string alone would not be copied.
-    const error = structuredClone({ output: shortenedOutput(output, read, OUTPUT_CHARS), problem, test })
+    const error = structuredClone({ output: shortenedOutput(output, read, OUTPUT_CHARS), problem, test, others })
     const [known, narrowest] = [knownIn(answer), narrowestIn(answer.fixes)]
     const observed = { ...error, root, id, last: line, known, narrowest, rebuilt: findRebuilt([root, line.cwd]) }
     const { failure, tried } = this.#failures.failed(line, period, observed)
@@ -249,23 +256,27 @@ export class Capture {
     const isNew = (fix: ShownFix): boolean => failure.known.every(({ item }) => item !== fix.item)
     failure.known = [...failure.known, ...known.filter((fix) => isNew(fix) && !isApplied(fix, tried))]
     failure.last = { ...line, command: failure.ran.command }
-    this.#parts.log.update(failure.id, 'open')
-    if (applied && hasFailed(applied, tried)) await this.#report(failure, applied, 'failed')
+    this.#parts.captures.update(failure.id, 'open')
+    if (applied && !failure.doubt && hasFailed(applied, tried)) await this.#report(failure, applied, 'failed')
   }
 
   /** Reads the state of the project at a new failure. */
-  async #read(failure: Failure, entry: Omit<CaptureEntry, 'result'>): Promise<void> {
+  async #read(failure: FollowedFailure, entry: Omit<CaptureEntry, 'result'>): Promise<void> {
     const { last, root, since } = failure
+    if ((await this.#parts.modeOf(last.cwd)) === 'off') return this.#failures.drop((one) => one === failure, 'off')
+    const before = failure.repaired.at(-1)
+    await before?.ready
+    if (before) this.#reassign(before)
     const [subfolders, moves] = await Promise.all([
       findCopiedSubfolders(root).catch(() => undefined),
       readMoves(root),
     ])
     if (!subfolders || (await this.#placeOf(failure, subfolders)).mode === 'off') {
       // Its error may quote a folder of which nothing is recorded.
-      this.#parts.log.add({ ...entry, command: '', problem: '', result: 'open' })
+      this.#parts.captures.add({ ...entry, command: '', problem: '', result: 'open' })
       return this.#failures.drop((one) => one === failure, subfolders ? 'off' : 'slow')
     }
-    this.#parts.log.add({ ...entry, result: 'open' })
+    this.#parts.captures.add({ ...entry, result: 'open' })
     const until = since + SLACK_MS.after
     const from = Math.max(last.sessionSince ?? since - WORKING_MS, this.#failures.passedAt(last))
     const work = { from, moves, to: last.startedAt ?? until, hasCommits: last.sessionSince !== undefined }
@@ -276,8 +287,19 @@ export class Capture {
     ])
     // Without a repository, all files count as uncommitted.
     const edits = findDotGit(root) && snapshot ? [...snapshot.files.keys()] : []
-    const isOwn = await followsOwnEdits(root, last.cwd, { ...work, edits })
+    // The edit that repaired another error of the same output has not caused this one.
+    const isOwn = before ? before.isOwn : await followsOwnEdits(root, last.cwd, { ...work, edits })
     Object.assign(failure, { snapshot, installed, isOwn, move: moves.at(-1) })
+  }
+
+  /** Gives the entry of a failure to the error that was repaired, if that is not the one for which it was opened. */
+  #reassign(repaired: FollowedFailure): void {
+    if (this.#parts.captures.reword(repaired.id, repaired.problem)) repaired.known = []
+  }
+
+  /** Gives up on saving a fix for the failures around a folder, because one of its commands could not be read. */
+  missed({ cwd }: Command): void {
+    for (const one of this.#failures.all()) if (isWithin(one.root, resolveProjectLinks(cwd))) one.doubt = 'late'
   }
 
   /** Forgets the failures of folders that were deleted, and old ones, with their snapshots. */
@@ -296,7 +318,7 @@ export class Capture {
   stepped(ran: CommandRun): void {
     using _snapshots = this.#holdSnapshots()
     const line = resolveCommandLinks(ran)
-    for (const { id } of this.#failures.all(line)) this.#parts.log.update(id, 'maybe-passed')
+    for (const { id } of this.#failures.all(line)) this.#parts.captures.update(id, 'maybe-passed')
     this.#failures.stepped(line, this.#ended(ran))
   }
 
@@ -304,7 +326,7 @@ export class Capture {
   endedByWay(ran: CommandRun, item: ItemId): void {
     using _snapshots = this.#holdSnapshots()
     const failures = this.#failures.all(resolveCommandLinks(ran))
-    for (const { id } of failures) this.#parts.log.update(id, 'way', item)
+    for (const { id } of failures) this.#parts.captures.update(id, 'way', item)
     this.#failures.drop((one) => failures.includes(one), 'way')
   }
 
@@ -316,11 +338,13 @@ export class Capture {
     for (const one of ended) [one.tags] = await Promise.all([given.tags, one.ready])
     const all: Captured[] = []
     for (const [at, failure] of ended.entries()) {
-      const next = ended[at + 1]
+      const next = failure.next ? undefined : ended[at + 1]
       // This error went away before anything was done.
       const isGone = next && next.snapshot?.id === failure.snapshot?.id && next.steps.length === failure.steps.length
       const found = isGone ? 'unchanged' : await this.#causeOf(failure, line).catch((): Reason => 'slow')
-      const mayAsk = !failure.isOwn && !ended.some(({ id }) => this.#lessons.has(id))
+      // Another session does not know the failure.
+      const isWitness = !failure.doubt || failure.last.session === line.session
+      const mayAsk = isWitness && !failure.isOwn && !ended.some(({ id }) => this.#lessons.has(id))
       const captured = found && (await this.#settle(failure, found, mayAsk))
       if (captured) all.push(captured)
     }
@@ -329,15 +353,17 @@ export class Capture {
   }
 
   /** Returns what ended a failure, or why that is no fix; undefined if it was a known fix, which gets its outcome. */
-  async #causeOf(failure: Failure, success: CommandRun): Promise<Cause | Reason | undefined> {
+  async #causeOf(failure: FollowedFailure, success: CommandRun): Promise<Cause | Reason | undefined> {
     const { againAt = -Infinity, known, last, move, problem, root, since, snapshot: before } = failure
+    if (failure.doubt) return failure.doubt
     if (hasUserStep(success.transcript, since)) return 'others'
     // People run Git without `mcp-swarm run`.
     const isSeen = [last, ...failure.steps].some(({ command }) => SWITCHES.test(command))
     if (!isSeen && (await hasSwitchedSince(root, move))) return 'switched'
     // The user may have turned capture off for a subfolder since the failure.
     const hidden = await this.#hiddenOf(await findCopiedSubfolders(root))
-    const after = before && (await this.#parts.snapshots.take(root, { hidden }))
+    const after =
+      before && (failure.next ? failure.next.snapshot : await this.#parts.snapshots.take(root, { hidden }))
     const { changed, unseen } = after ? await findChanges(before, after, hidden, problem) : NO_CHANGES
     const { edits, isOwnWork, steps } = changesOf(failure, changed)
     const isUnseen =
@@ -362,10 +388,10 @@ export class Capture {
   }
 
   /** Saves a fix, or asks whether to save it. If only its author knows the fix, asks for the lesson. */
-  async #settle(failure: Failure, found: Cause | Reason, mayAsk: boolean): Promise<Captured | undefined> {
+  async #settle(failure: FollowedFailure, found: Cause | Reason, mayAsk: boolean): Promise<Captured | undefined> {
     const { id, last, ran, root } = failure
     const cause = typeof found === 'string' ? undefined : found
-    const stop = (reason: Reason): undefined => void this.#parts.log.update(id, reason)
+    const stop = (reason: Reason): undefined => void this.#parts.captures.update(id, reason)
     if (typeof found === 'string') stop(found)
     // A lesson about a login might repeat its password.
     const isAskable =
@@ -378,7 +404,7 @@ export class Capture {
     if (mode === 'off') return stop('off')
     if (cause && mode === 'on') return this.#keep(failure, cause, place, mayAsk)
     if (cause) {
-      this.#parts.log.update(id, 'asked')
+      this.#parts.captures.update(id, 'asked')
       this.#drafts.set(id, () => this.#keep(failure, cause, place, false))
       return { text: `Save what fixed ${quoted(ran.command)} (${causeInWords(cause)})?`, draft: id }
     }
@@ -395,7 +421,12 @@ export class Capture {
     return last.session ? { text: `mcp-swarm cannot tell what fixed ${named(ran)}. ${askFor(id)}` } : undefined
   }
 
-  async #keep(failure: Failure, cause: Cause, place: Place, mayAsk: boolean): Promise<Captured | undefined> {
+  async #keep(
+    failure: FollowedFailure,
+    cause: Cause,
+    place: FixFolders,
+    mayAsk: boolean,
+  ): Promise<Captured | undefined> {
     const { last, output, ran, root, steps } = failure
     const fix = fixOf(cause, { command: inAnyClone(ran, root), output, cwd: ran.cwd, root })
     const saved = await this.#save(failure, { ...fix, source: 'capture' }, place)
@@ -415,14 +446,14 @@ export class Capture {
     return { item, text: `mcp-swarm kept what fixed ${quoted(ran.command)}: ${causeInWords(cause)}. ${where}${undo}` }
   }
 
-  #wantLesson({ id, last }: Failure, isRepeatable: boolean, save: WantedLesson['save']): void {
+  #wantLesson({ id, last }: FollowedFailure, isRepeatable: boolean, save: WantedLesson['save']): void {
     this.#lessons.set(id, { save, isRepeatable, offeredAt: last.session ? undefined : this.#parts.clock.now() })
   }
 
   /** Saves a fix with its verified outcome, unless someone has deleted the same one before. */
-  async #save(failure: Failure, fix: NewItem, place: Place) {
+  async #save(failure: FollowedFailure, fix: NewItem, place: FixFolders) {
     const { id, installed, last, narrowest, tags } = failure
-    const { boundary, log } = this.#parts
+    const { boundary, captures } = this.#parts
     const visibility = narrowestOf([narrowest, last.visibility, this.#parts.visibility])
     const item = {
       visibility,
@@ -433,17 +464,17 @@ export class Capture {
       agent: last.agent,
     }
     const saved = await boundary.save(item, place).catch((error: unknown) => {
-      log.update(id, 'refused')
+      captures.update(id, 'refused')
       throw error
     })
-    if (saved.kept) return void log.update(id, 'deleted')
+    if (saved.kept) return void captures.update(id, 'deleted')
     await boundary.report({ of: saved.id, result: 'worked', verified: true, agent: last.agent }, place)
     this.#remember(failure, saved.id, true)
     return saved
   }
 
   /** Reports the outcome of a known fix. Returns false if the user has reported since that it failed. */
-  async #report(failure: Failure, fix: ShownFix, result: 'failed' | 'worked'): Promise<boolean> {
+  async #report(failure: FollowedFailure, fix: ShownFix, result: 'failed' | 'worked'): Promise<boolean> {
     failure.known = failure.known.filter(({ item }) => item !== fix.item)
     const item = result === 'worked' && (await this.#parts.ask('get', fix.item).catch(() => undefined))
     if (item && !item.trust.confirmed) return false
@@ -454,11 +485,9 @@ export class Capture {
     return true
   }
 
-  #remember({ id, problem, ran: { command }, root, since }: Failure, item: ItemId, isCaptured: boolean): void {
-    const { clock, history, log } = this.#parts
-    const past = { root: findMainFolder(root), command, problem: briefly(problem, PROBLEM_CHARS), item, isCaptured }
-    history.add({ ...past, at: clock.now(), took: clock.now() - since })
-    log.update(id, isCaptured ? 'saved' : 'worked', item)
+  #remember({ id, since }: FollowedFailure, item: ItemId, isCaptured: boolean): void {
+    const { captures, clock } = this.#parts
+    captures.update(id, isCaptured ? 'saved' : 'worked', item, clock.now() - since)
   }
 
   /** Saves a fix that a person confirmed. */
@@ -480,21 +509,16 @@ export class Capture {
   /** Returns the last failures of the project around a folder, newest first. */
   recent(cwd: string): readonly (CaptureEntry & Pick<WantedLesson, 'offeredAt'>)[] {
     const root = findProjectRoot(resolveProjectLinks(cwd))
-    const all = root === undefined ? [] : this.#parts.log.of(findMainFolder(root))
+    const all = root === undefined ? [] : this.#parts.captures.of(findMainFolder(root))
     return all.map((one) => ({ ...one, offeredAt: this.#lessons.get(one.id)?.offeredAt }))
-  }
-
-  /** Returns how long verified repairs took; see `History`. */
-  repairs(...asked: Parameters<History['repairs']>): ReturnType<History['repairs']> {
-    return this.#parts.history.repairs(...asked)
   }
 
   /** Returns the folders whose settings apply to a failure and its fix, and the strictest of their capture modes. */
   async #placeOf(
-    { last, output, root }: Pick<Failure, 'last' | 'output' | 'root'>,
+    { last, output, root }: Pick<FollowedFailure, 'last' | 'output' | 'root'>,
     subfolders: readonly string[],
     cause?: Partial<Cause>,
-  ): Promise<{ readonly mode: CaptureMode; readonly place: Place }> {
+  ): Promise<{ readonly mode: CaptureMode; readonly place: FixFolders }> {
     const folders = findAffectedFolders({ ...last, output }, { root, subfolders }, cause)
     const modes = [last.mode, ...(await Promise.all(folders.map((folder) => this.#parts.modeOf(folder))))]
     const mode = (['off', 'ask'] as const).find((one) => modes.includes(one)) ?? 'on'
@@ -509,14 +533,19 @@ export class Capture {
 
   /** Every method that reads a snapshot or may end a failure needs this hold; its end releases the snapshots. */
   #holdSnapshots(): Disposable {
-    return this.#parts.snapshots.hold(() => this.#failures.all().map(({ snapshot }) => snapshot))
+    return this.#parts.snapshots.hold(() =>
+      this.#failures
+        .all()
+        .flatMap(withRepaired)
+        .map(({ snapshot }) => snapshot),
+    )
   }
 
   /** Returns the period of a command that has just ended. What is missing by now, it has deleted itself. */
-  #ended({ endedAt, isUnfinished, isUpToDate, session, startedAt }: CommandRun): Period {
+  #ended({ endedAt, isLate, isUnfinished, isUpToDate, session, startedAt }: CommandRun): Period {
     for (const one of this.#failures.all()) one.rebuilt = one.rebuilt.filter(existsSync)
     const now = endedAt ?? this.#parts.clock.now()
-    return { from: startedAt ?? now, to: now, session, isUnfinished, isUpToDate }
+    return { from: startedAt ?? now, to: now, session, isLate, isUnfinished, isUpToDate }
   }
 }
 

@@ -1,6 +1,7 @@
 import { DAY_MS, RecentMap } from '../common/index.ts'
 import { isWithin } from '../common/files/index.ts'
 import { findMainFolder, findRoot } from '../repository/index.ts'
+import { failedTestOf, type Problem } from '../resolve/index.ts'
 import type { Reason } from './reasons.ts'
 import { bareCommand } from './shell-line.ts'
 import {
@@ -21,17 +22,26 @@ export interface Attempt extends Command, Pick<Period, 'session'> {
   readonly isUnsandboxed?: boolean
 }
 
-/** What the caller knows of a failed command. */
-interface Observed {
-  /** Commands below this folder may be a part of the fix. */
-  readonly root: string
+interface ReadError {
   /** The message of the error. */
   readonly problem: string
   /** The test that failed with it: all tests may have one message. */
   readonly test?: string | undefined
   readonly output: string
+}
+
+/** Returns the errors of an output besides its main one, each with its own lines. */
+export const otherErrorsIn = ({ further }: Problem): readonly ReadError[] =>
+  further.map((one) => ({ problem: one.primary?.message ?? '', test: failedTestOf(one), output: one.detail.excerpt }))
+
+/** What the caller knows of a failed command. */
+interface Observed extends ReadError {
+  /** Commands below this folder may be a part of the fix. */
+  readonly root: string
   /** True if it came after the session's own edits of source code. */
   isOwn?: boolean
+  /** The other errors of the output. */
+  others?: readonly ReadError[]
 }
 
 /** An error of a command that has not passed since. Times are milliseconds since 1970. */
@@ -51,6 +61,12 @@ export interface Failure extends Observed {
   readonly edited: Set<string>
   /** The times from another failure to its end, whose changes belong to that one. */
   readonly claimed: Period[]
+  /** Why nothing may be saved for it, whatever changed. */
+  doubt?: Extract<Reason, 'late' | 'others'> | undefined
+  /** Errors that went away earlier, while another of the same output stayed. They wait for the command to pass. */
+  repaired: readonly this[]
+  /** For one of those: the failure that showed that it was gone. Later changes are not its fix. */
+  next?: this
 }
 
 const FAILURES_MAX = 200
@@ -67,13 +83,16 @@ const UNINSTALLS = / (?:uninstall|remove) /
 const OF_ONE_RUN = /\b0x[\da-f]{10,16}\b|\d\d:\d\d:\d\d(?:[.,]\d{1,9})?|(?<=request[ _-]?id\W{1,4})[\w-]{8,64}/gi
 
 /** An output that `tail` has cut may not show its test. */
-const isSameError = (a: Observed, b: Observed): boolean =>
+const isSameError = (a: ReadError, b: ReadError): boolean =>
   a.problem.replaceAll(OF_ONE_RUN, '') === b.problem.replaceAll(OF_ONE_RUN, '') &&
   (a.test === undefined || b.test === undefined || a.test === b.test)
 
 /** Returns whether a file with this time was written while one of these commands ran. */
 export const isDuring = (commands: readonly Period[], at: number): boolean =>
   commands.some(({ from, to }) => at >= from - SLACK_MS.before && at <= to + SLACK_MS.after)
+
+/** Returns a failure after those that were repaired before it. */
+export const withRepaired = <One extends Failure>(one: One): readonly One[] => [...one.repaired, one]
 
 const keyOf = ({ command, cwd }: Command): string => `${cwd}\n${command}`
 
@@ -108,7 +127,7 @@ export class Failures<More = unknown> {
   drop(isMeant: (failure: Failure & More) => boolean, why: Reason): void {
     const dropped = this.#open.filter(isMeant)
     this.#open = this.#open.filter((one) => !dropped.includes(one))
-    for (const one of dropped) this.#onDropped(one, why)
+    for (const one of dropped.flatMap(withRepaired)) this.#onDropped(one, why)
   }
 
   /** Gives up on the failures that are too old at a time. */
@@ -123,22 +142,48 @@ export class Failures<More = unknown> {
     const ran = this.#withoutFirstPart(line, period, observed)
     this.#saw(ran, period)
     const errors = this.all(ran)
-    const again = errors.find((one) => isSameError(one, observed))
+    const repaired = this.#takeRepaired(errors.at(-1), observed)
+    const again = repaired ? undefined : errors.find((one) => isSameError(one, observed))
     const isBeyondSandbox = ran.isUnsandboxed === true
     if (again) {
       const tried = again.steps.map((step) => ({ ...step }))
-      Object.assign(again, { againAt: period.to, isBeyondSandbox: isBeyondSandbox || again.isBeyondSandbox })
+      Object.assign(again, {
+        againAt: period.to,
+        others: observed.others,
+        isBeyondSandbox: isBeyondSandbox || again.isBeyondSandbox,
+      })
       for (const step of again.steps) step.isSpent = true
       // The errors in between came from attempts that were taken back.
       this.drop((one) => errors.indexOf(one) > errors.indexOf(again), 'unchanged')
       return { failure: again, tried }
     }
-    const lists = { steps: [], commands: [], editing: [], edited: new Set<string>(), claimed: [] }
-    const failure: Failure & More = { ...observed, ...lists, ran, since: period.to, isBeyondSandbox }
+    const lists = { steps: [], commands: [], editing: [], edited: new Set<string>(), claimed: [], repaired: [] }
+    const doubt = period.isLate ? 'late' : undefined
+    const failure: Failure & More = { ...observed, ...lists, ran, since: period.to, isBeyondSandbox, doubt }
+    if (repaired) {
+      Object.assign(failure, { isOwn: repaired.isOwn, repaired: withRepaired(repaired) })
+      Object.assign(repaired, { next: failure, repaired: [] })
+    }
     const forgotten = [...errors.slice(1, 2 - ERRORS_MAX), ...this.#open.slice(0, 1 - FAILURES_MAX)]
     this.#open = [...this.#open, failure]
     this.drop((one) => forgotten.includes(one), 'forgotten')
     return { failure }
+  }
+
+  /**
+   * If one error of a command's last output is gone and another is still there, closes the last failure, and returns
+   * it as that of the error that is gone. An error that is back was not repaired.
+   */
+  #takeRepaired(last: (Failure & More) | undefined, now: Observed): (Failure & More) | undefined {
+    if (!last) return undefined
+    const isThere = (one: ReadError): boolean => isSameError(one, now) || now.output.includes(one.problem)
+    for (const one of last.repaired.filter(isThere)) this.#onDropped(one, 'unchanged')
+    last.repaired = last.repaired.filter((one) => !isThere(one))
+    const before = [last, ...(last.others ?? [])]
+    const gone = before.find((one) => !isThere(one))
+    if (!gone || !before.some(isThere)) return undefined
+    this.#open = this.#open.filter((one) => one !== last)
+    return Object.assign(last, { problem: gone.problem, test: gone.test, output: gone.output })
   }
 
   /** Records a success, and returns the failures that it has ended. */
@@ -155,8 +200,8 @@ export class Failures<More = unknown> {
     // With two agents in one folder, it is not clear whose commands and edits helped.
     const isShared = ({ steps }: Failure): boolean =>
       new Set([...steps, period].flatMap(({ session }) => session ?? [])).size > 1
-    this.drop((one) => errors.includes(one) && isShared(one), 'others')
     const ended = this.all(ran)
+    for (const one of ended.flatMap(withRepaired)) if (isShared(one)) one.doubt ??= 'others'
     this.#open = this.#open.filter((one) => !ended.includes(one))
     for (const other of this.#open)
       for (const { againAt, root, since } of ended.slice(0, 1)) {
@@ -166,7 +211,7 @@ export class Failures<More = unknown> {
         other.claimed.push({ from, to: period.to })
         for (const step of other.steps) if (step.to > from) step.isSpent = true
       }
-    return ended
+    return ended.flatMap(withRepaired)
   }
 
   /** Records a command that may be a part of the fix for other commands. */
@@ -190,6 +235,7 @@ export class Failures<More = unknown> {
   /** Records when a command may have written files, whatever its result was. */
   #saw({ command, cwd }: Command, period: Period): void {
     const all = this.#open.filter(({ root }) => isWithin(root, cwd))
+    if (period.isLate) for (const one of all) one.doubt = 'late'
     if (all.length > 0 && !isHandEdit(command)) for (const one of all) one.commands.push(period)
     else for (const one of all) one.editing.push(command)
     this.expire(period.to)

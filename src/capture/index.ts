@@ -1,10 +1,8 @@
 export { readEndInSession, textIn } from '../agents/clients/index.ts'
 export { isOtherFix, narrowestIn } from './applied.ts'
 export { Capture, type CaptureMode, type Captured, type CommandRun } from './capture.ts'
-export { CAPTURE_LINES_MAX, CaptureLog } from './capture-log.ts'
 export { causeInWords, fixOf } from './fix.ts'
 export { readGitFixes } from './git-fixes.ts'
-export { History, HISTORY_MAX, redactedHistoryLine } from './history.ts'
 export {
   editedIn,
   exitCodeIn,
@@ -31,7 +29,8 @@ export {
 } from './shell-line.ts'
 export { findAffectedFolders } from './subfolders.ts'
 export { type PastFix, pastFixes, type PastWay, pastWays, transcripts } from './transcripts.ts'
-export { Sightings, WAY_LINES_MAX } from './ways/sightings.ts'
 export { AGREED_TAG, fixOfWay, wayIn } from './ways/item.ts'
-export { type WayAdvice, Ways } from './ways/ways.ts'
+export { adviceAmong, type WayAdvice, Ways } from './ways/ways.ts'
 export { isSource } from './file-kinds.ts'
+export { briefly, type CaptureEntry, Captures } from './captures.ts'
+export { type WayEvent, WayResults } from './ways/results.ts'

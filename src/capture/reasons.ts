@@ -8,6 +8,7 @@ const REASONS = {
   hides: 'The change only hides the failure, such as a skipped test or a check that is turned off.',
   switched: 'Git changed the files in between, as by a checkout, a pull or a stash.',
   others: 'You or another agent session worked on it too, so the cause is not clear.',
+  late: 'The node got an event too late, as on a very busy machine, so the order of the changes is not known.',
   sandbox: "It failed only inside the agent's sandbox.",
   unclear: 'A command in between may have failed unseen, in the background or in one line with others.',
   unsafe:

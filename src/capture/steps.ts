@@ -22,6 +22,8 @@ export interface Period {
   readonly isUnfinished?: boolean | undefined
   /** True if a package manager says in its output that all was installed already. */
   readonly isUpToDate?: boolean | undefined
+  /** True if the node got its event after the agent had gone on, so neither its time nor its files are known. */
+  readonly isLate?: boolean | undefined
 }
 
 /** A command that succeeded between the failure and the success. */

@@ -6,7 +6,7 @@ import { isWithin, readNewestLines, relativePath } from '../common/files/index.t
 import { type FileChange, findRoot } from '../repository/index.ts'
 import { failedTestOf, understand } from '../resolve/index.ts'
 import { type Cause, causeOf, changesOf } from './cause.ts'
-import { type Attempt, Failures } from './failures.ts'
+import { type Attempt, Failures, otherErrorsIn } from './failures.ts'
 import { isSource } from './file-kinds.ts'
 import { exitCodeIn, isUnfinished, leavesSandbox, looksFailed, NOT_STARTED, withoutWrapping } from './hook-forms.ts'
 import { type BareCommand, bareCommand, endByOutput, isLooking, isUpToDate, mentionsFailure } from './shell-line.ts'
@@ -167,7 +167,7 @@ export function pastFixes(events: readonly Event[]): readonly PastFix[] {
       const [root, since] = [findRoot(line.cwd), failures.passedAt(line)]
       const isOwn = upgradedAt < since && editsSince(since, root).some(({ file }) => isSource(file))
       const error = { problem: read.primary?.message ?? '', test: failedTestOf(read), output: given.output }
-      failures.failed(line, period, { ...error, root, isOwn })
+      failures.failed(line, period, { ...error, root, isOwn, others: otherErrorsIn(read) })
       return []
     }
     if (end === 'unclear' || (bare.tail && failures.repeats(line, given.output))) {
@@ -175,8 +175,9 @@ export function pastFixes(events: readonly Event[]): readonly PastFix[] {
       return []
     }
     return failures.passed(line, period).flatMap((failure) => {
-      const { edits: made, isOwnWork, steps } = changesOf(failure, editsSince(failure.since, failure.root))
-      const cause = isOwnWork ? 'own-work' : causeOf(made, steps, failure.output)
+      const own = editsSince(failure.since, failure.root).filter(({ at }) => at < (failure.next?.since ?? Infinity))
+      const { edits: made, isOwnWork, steps } = changesOf(failure, own)
+      const cause = failure.doubt ?? (isOwnWork ? 'own-work' : causeOf(made, steps, failure.output))
       return typeof cause === 'string' ? [] : [{ failure: { ...failure.ran, output: failure.output }, cause }]
     })
   })

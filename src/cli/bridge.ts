@@ -4,7 +4,7 @@ import { homedir } from 'node:os'
 import { dirname } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { codeOf, messageOf, narrowingHeaders, readJson, SwarmError } from '../common/index.ts'
+import { codeOf, fields, messageOf, narrowingHeaders, readJson, SwarmError } from '../common/index.ts'
 import {
   isOfOtherContainer,
   listStateDirsElsewhere,
@@ -171,8 +171,7 @@ export class Bridge {
     const node = this.#node
     try {
       const response = await this.#post(isGuide ? await this.#withStack(line) : line, message, signal)
-      for await (const answer of messagesIn(response))
-        printMessage(isGuide ? await this.#withProject(answer) : answer)
+      for await (const answer of messagesIn(response)) printMessage(await this.#withCheckout(answer, message))
     } catch (thrown) {
       // A client that cancelled expects no answer.
       if (signal.aborted) return
@@ -228,12 +227,18 @@ export class Bridge {
       .catch(() => call)
   }
 
-  /** Adds the state of a guide's steps in the agent's folder, which the node cannot read. */
-  async #withProject(answer: string): Promise<string> {
+  /** Adds what the node cannot read: the state of a guide's steps, and for one on another machine the whole checkout. */
+  async #withCheckout(answer: string, { method, params }: RpcMessage): Promise<string> {
+    const tool = method === 'tools/call' ? params?.name : undefined
+    if (tool !== 'guide_feature' && !(tool === 'resolve_error' && this.#remote)) return answer
     const node = await this.#node
-    if (this.#remote) return answer
-    // The answer is still useful without that state.
-    return import('./guide-check.ts').then(({ withProject }) => withProject(answer, node)).catch(() => answer)
+    const completing = this.#remote
+      ? import('./bridge-checkout.ts').then(({ withCheckout }) =>
+          withCheckout(answer, fields(params)['arguments'], this.#given),
+        )
+      : import('./guide-check.ts').then(({ withProject }) => withProject(answer, node))
+    // The answer is still useful without that.
+    return completing.catch(() => answer)
   }
 
   /** Posts a message, and again if the node is overloaded. It then refuses before it reads, so nothing is done twice. */

@@ -20,11 +20,14 @@ import { inert, plain, wrongUsage } from './print.ts'
 const ASK_MS_MAX = 5_000
 const ANNOTATION_CHARS = 500
 
-export type Post = <Path extends string>(
-  path: Path,
-  body: object,
-  headers?: Readonly<Record<string, string>>,
-) => Promise<Reply<`POST ${Path}`>>
+export interface Post {
+  <Path extends string>(
+    path: Path,
+    body: object,
+    headers?: Readonly<Record<string, string>>,
+  ): Promise<Reply<`POST ${Path}`>>
+  item(id: string): Promise<Reply<'GET /v1/items/:id'>>
+}
 
 /** Returns a client for the given node, else for the local one; undefined if none runs. */
 export function postTo(flags: Flags<'ci' | 'forecast'>): Post | undefined {
@@ -41,15 +44,15 @@ export function postTo(flags: Flags<'ci' | 'forecast'>): Post | undefined {
       'SWARM_API_KEY has a line break or another character that no key has',
       'Set it to the key alone: one word that starts with mcps_.',
     )
-  return async <Path extends string>(path: Path, body: object, headers = {}) => {
+  const send = async <Of>(path: string, body?: object, headers = {}): Promise<Of> => {
     const reply = await httpCall({
       socketPath: address === undefined ? (here?.paths.socket ?? '') : new URL(address),
-      method: 'POST',
+      method: body ? 'POST' : 'GET',
       path,
       headers: {
         ...(here && placeHeaders()),
         ...headers,
-        'content-type': 'application/json',
+        ...(body && { 'content-type': 'application/json' }),
         ...(key ? { authorization: `Bearer ${key}` } : {}),
       },
       body: JSON.stringify(body),
@@ -87,8 +90,9 @@ export function postTo(flags: Flags<'ci' | 'forecast'>): Post | undefined {
         'Make a key there with `mcp-swarm keys new --label ci --scope contribute`, and set SWARM_API_KEY to it.',
       )
     if ((reply.statusCode ?? 500) >= 400) throw fromProblem(answer as ProblemReply)
-    return answer as Reply<`POST ${Path}`>
+    return answer as Of
   }
+  return Object.assign(send, { item: (id: string) => send<never>(`/v1/items/${encodeURIComponent(id)}`) })
 }
 
 /** Shortens a text by whole lines, or else before a command in backticks: a part of a command would do something else. */

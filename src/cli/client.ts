@@ -100,8 +100,8 @@ export interface LocalNode {
   readonly name: string
   readonly paths: NodePaths
   readonly holder: Holder | undefined
-  /** Set if the node does not run, and this process answers questions in its place. */
-  readonly absent?: { readonly error: SwarmError; readonly state: StatePaths }
+  /** Set if the node does not run, and this process answers in its place. `hasTeam`: the node in SWARM_URL has helped. */
+  readonly absent?: { readonly error: SwarmError; readonly state: StatePaths; hasTeam?: boolean | undefined }
 }
 
 export const stateOf = ({ stateDir }: Common): StatePaths => statePaths(process.env, stateDir)
@@ -230,7 +230,7 @@ export async function answeringNode(common: Common): Promise<LocalNode> {
 
 /** Says in one line that an answer was made without a node. */
 export function sayIfAlone({ absent }: LocalNode): void {
-  if (absent)
+  if (absent && !absent.hasTeam)
     say(
       `mcp-swarm: your team's live knowledge is missing: ${plain(absent.error.why)}. ${plain(absent.error.next ?? '')}`,
     )
@@ -370,7 +370,13 @@ export async function call<Route extends RouteName>(
   if (node.absent && (route === 'POST /v1/ask' || route === 'POST /v1/resolve' || route === 'POST /v1/guide')) {
     const { answerAlone } = await importAlone()
     const body = JSON.parse(JSON.stringify(removeOwnSecrets(asked.body).value))
-    const { problem, reply } = await answerAlone(route, body, node.absent.state.precedents, asked.folder)
+    const { hasTeam, problem, reply } = await answerAlone(
+      route,
+      body,
+      { stateDir: node.absent.state.root },
+      asked.folder,
+    )
+    node.absent.hasTeam = hasTeam
     if (problem) throw fromProblem(problem)
     if (reply) return reply as Reply<Route>
   }
@@ -397,7 +403,8 @@ export async function send(node: LocalNode, route: string, asked: CallOptions): 
 }
 
 /** Routes whose body may have a command or its output. An edit is sent as it is, so that a user can put a value back. */
-const WITH_OUTPUT = /^POST \/(?:v1\/(?:ask|compare|explain|guide|hooks|items|outcomes|resolve)|store_response)$/
+const WITH_OUTPUT =
+  /^POST \/(?:v1\/(?:ask|compare|explain|guide|hooks|items|outcomes|resolve|runs|runs\/start)|store_response)$/
 
 async function sendOnce(node: LocalNode, route: string, asked: CallOptions): Promise<IncomingMessage> {
   const { expected, headers, lines, timeoutMs = TIMEOUT_MS } = asked

@@ -37,9 +37,9 @@ export interface Alone {
   answerAlone(
     route: 'POST /v1/ask' | 'POST /v1/guide' | 'POST /v1/resolve',
     body: unknown,
-    precedents: string,
+    flags: { readonly stateDir?: string; readonly node?: string | undefined; readonly prefix?: string },
     folder?: string,
-  ): Promise<{ readonly reply?: object | undefined; readonly problem?: object }>
+  ): Promise<{ readonly reply?: object | undefined; readonly problem?: object; readonly hasTeam?: boolean }>
   answerHook(event: unknown, flags: object): Promise<object | undefined>
 }
 const LOAD_ALONE = Symbol.for('mcp-swarm: alone')

@@ -1,7 +1,7 @@
 import { existsSync, lstatSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { anyOf, fields, orUndefined, readJson, shellWord, SwarmError } from '../common/index.ts'
-import { listNames, nodePaths, readText, statePaths } from '../common/files/index.ts'
+import { formerPaths, listNames, nodePaths, readText, statePaths } from '../common/files/index.ts'
 
 /*
  * Tells the files that mcp-swarm made from those of the user. Any folder can be a state directory, and `nodes`, `program` or
@@ -89,7 +89,7 @@ const inNodes: Rule = (node, folder) => {
   // A user who starts afresh may keep only the backups.
   const hasBackups = listNames(paths.backups).some((name) => inBackups(name, join(paths.backups, name)))
   if (!isNode && !hasBackups) return orUndefined(() => readdirSync(folder))?.length === 0
-  const names = namesOf(Object.values(paths))
+  const names = namesOf([...Object.values(paths), ...Object.values(formerPaths({ dir: folder }))])
   return (name, path) => (path === paths.backups ? inBackups : names.test(name))
 }
 

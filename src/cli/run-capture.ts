@@ -3,10 +3,14 @@ import { findProject } from '../repository/index.ts'
 import { answeringNode, call, environmentHeader, type LocalNode, type Reply } from './client.ts'
 import type { Flags } from './commands.ts'
 import { paint, plain, say } from './print.ts'
+import type { RunAnswer } from './run-watch.ts'
 import { answerTo } from './text-editor.ts'
 
-/* Reports the commands of `run` to the node, which captures their fixes. */
+/* Reports the commands of `run` to the node, which answers their failures and captures their fixes. */
 
+/** Time-out for the fix: a node's first question loads the built-in fixes, which is slow on a busy machine. Milliseconds. */
+const FIX_MS_MAX = 10_000
+const COMMAND_CHARS = 4_000
 const ASK_MS_MAX = 5_000
 /** Time after which an unanswered question about the lesson is skipped: a script may have a terminal too. Milliseconds. */
 const LESSON_MS_MAX = 15_000
@@ -17,14 +21,14 @@ export const START_MS_MAX = 300
 /** Tells the node that a command starts, so that it can tell earlier edits from what the command writes. */
 export async function announce(command: string, flags: Flags<'run'>): Promise<void> {
   if (process.env['MCP_SWARM_CAPTURE'] === 'off') return
-  const body = { hook_event_name: 'PreToolUse', cwd: process.cwd(), tool_input: { command } }
-  await call(await answeringNode(flags), 'POST /v1/hooks', { timeoutMs: START_MS_MAX, body })
+  const body = { command: firstChars(command, COMMAND_CHARS) }
+  await call(await answeringNode(flags), 'POST /v1/runs/start', { timeoutMs: START_MS_MAX, body })
 }
 
-/** A time-out is always reported, and ends all further calls: each would wait again. */
+/** A time-out is always reported. */
 export const isTimeout = (error: unknown): boolean => asSwarmError(error).code === 'SWARM_TIMEOUT'
 
-export interface CommandResult {
+export interface EndedRun {
   readonly command: string
   /** Milliseconds since 1970. */
   readonly started: number
@@ -33,39 +37,52 @@ export interface CommandResult {
   readonly output: string
 }
 
-/** Reports the command to the node, and prints the captured fix. Does nothing without a node. */
-export async function learn({ code, command, output, started }: CommandResult, flags: Flags<'run'>): Promise<void> {
-  // The node has its own environment, and would not see the variable.
-  if (process.env['MCP_SWARM_CAPTURE'] === 'off') return
-  try {
-    const node = await answeringNode(flags)
-    const asked = { timeoutMs: ASK_MS_MAX, headers: environmentHeader() }
-    const report = (body: object): Promise<Reply<'POST /v1/hooks'>> =>
-      call(node, 'POST /v1/hooks', { ...asked, body })
-    const { draft, hookSpecificOutput: captured } = await report({
-      hook_event_name: 'Run',
-      cwd: process.cwd(),
-      exit_code: code,
-      started,
-      tool_input: { command },
-      project: await findProject(),
-      error: output.trim() === '' ? undefined : output,
-    })
-    const why = flags.verbose && (await report({ hook_event_name: 'Explain', cwd: process.cwd() })).hookSpecificOutput
-    if (why) say(`mcp-swarm: ${plain(why.additionalContext)}`)
-    if (code !== 0) return
-    if (!captured || draft === undefined) {
-      if (captured) say(`\n${paint('green', '✓', process.stderr)} ${plain(captured.additionalContext)}`)
-      return await offerLesson(node, started)
-    }
-    if (!process.stdin.isTTY)
-      return say('mcp-swarm: the fix is not saved: capture is "ask", and there is no terminal.')
-    if (!(await isWanted(plain(captured.additionalContext)))) return
-    const { hookSpecificOutput: kept } = await report({ hook_event_name: 'Keep', draft })
-    if (kept) say(plain(kept.additionalContext))
-  } catch (error) {
-    if (isTimeout(error)) throw error
+/** Asks about an output without recording its command. */
+export async function askAbout(node: LocalNode, command: string, question: object): Promise<RunAnswer> {
+  const asker = { command: firstChars(command, COMMAND_CHARS), agent: 'mcp-swarm run', project: await findProject() }
+  return call(node, 'POST /v1/resolve', {
+    timeoutMs: FIX_MS_MAX,
+    headers: environmentHeader(),
+    body: { ...question, ...asker },
+  })
+}
+
+/** Reports the end of a command. Without a node it is only answered. */
+export async function report(node: LocalNode, ended: EndedRun): Promise<Reply<'POST /v1/runs'>> {
+  const { code, command, output, started } = ended
+  if (node.absent) {
+    const answer =
+      output.trim() === '' ? undefined : await askAbout(node, command, { error: output, exit_code: code })
+    return { answer }
   }
+  const body = { command: firstChars(command, COMMAND_CHARS), started, exit_code: code, output }
+  return call(node, 'POST /v1/runs', { timeoutMs: FIX_MS_MAX, headers: environmentHeader(), body })
+}
+
+/** Waits until the node has read the project after a failure, or says what it has captured after a success. */
+export async function finishCapture(
+  node: LocalNode,
+  { code, started }: EndedRun,
+  { captured, draft }: Reply<'POST /v1/runs'>,
+  flags: Flags<'run'>,
+): Promise<void> {
+  if (node.absent || process.env['MCP_SWARM_CAPTURE'] === 'off') return
+  if (code !== 0 || flags.verbose) {
+    const { off } = await call(node, 'GET /v1/captures', { timeoutMs: ASK_MS_MAX, query: { limit: 1 } })
+    if (off !== null && flags.verbose) say(`mcp-swarm: ${plain(off)}`)
+  }
+  if (code !== 0) return
+  if (captured === undefined || draft === undefined) {
+    if (captured) say(`\n${paint('green', '✓', process.stderr)} ${plain(captured)}`)
+    return offerLesson(node, started)
+  }
+  if (!process.stdin.isTTY) return say('mcp-swarm: the fix is not saved: capture is "ask", and there is no terminal.')
+  if (!(await isWanted(plain(captured)))) return
+  const kept = await call(node, 'POST /v1/captures/:capture/keep', {
+    timeoutMs: ASK_MS_MAX,
+    params: { capture: draft },
+  })
+  if (kept.captured) say(plain(kept.captured))
 }
 
 /** Asks a person at a terminal for one line about the fix that has just ended a failure of this command. */

@@ -17,7 +17,7 @@ const SUSPECT = /^.*?(?:err(?:or|!)|exception|fail|fatal|panic|cannot|can't|coul
 /** Codes with which a program such as an editor takes the whole terminal, and gives it back. */
 const [FULL_SCREEN, NORMAL_SCREEN] = ['\x1b[?1049h', '\x1b[?1049l']
 
-export type RunAnswer = Reply<'POST /v1/resolve'>
+export type RunAnswer = NonNullable<Reply<'POST /v1/runs'>['answer']>
 /** The answer for one error of an output. */
 export type ErrorAnswer = NonNullable<RunAnswer['also']>[number]
 

@@ -1,29 +1,21 @@
 import { Folders } from '../agents/folders/index.ts'
-import {
-  Capture,
-  CAPTURE_LINES_MAX,
-  CaptureLog,
-  History,
-  HISTORY_MAX,
-  redactedHistoryLine,
-  Sightings,
-  WAY_LINES_MAX,
-  Ways,
-} from '../capture/index.ts'
+import { Capture, Captures, WayResults, Ways } from '../capture/index.ts'
 import { Comparison } from '../capture/comparison/index.ts'
-import { RUN_LINES_MAX, Runs, UPGRADE_LINES_MAX, Upgrades } from '../capture/runs/index.ts'
+import { Recorder } from '../capture/recorder/index.ts'
+import { Runs, Upgrades } from '../capture/runs/index.ts'
 import { type NodeId, nodeId } from '../common/index.ts'
 import { readNewestLines } from '../common/files/index.ts'
-import { CHECK_LINES_MAX, Checks, Precedents } from '../repository/precedents/index.ts'
+import { Precedents } from '../repository/precedents/index.ts'
 import { Snapshots } from '../repository/snapshots/index.ts'
 import { systemTimers } from '../swarm/network/index.ts'
 import { explainCaptureOff, findFoldersIfCaptured, isRecorded, readCaptureMode } from './capture.ts'
-import { journalOf, type StartContext } from './context.ts'
+import { type StartContext } from './context.ts'
 import type { Ask } from './engine/index.ts'
 import { isAtLeast, reportPeers } from './gateway-ports.ts'
 import { openProjects } from './projects.ts'
 import { Reports } from './reports/index.ts'
 import type { Core } from './start-engine.ts'
+import { CommandLog, type LocalDb } from './storage/index.ts'
 
 /** Longest wait for an answer about shared folders. Milliseconds. */
 const FOLDER_MS_MAX = 5_000
@@ -36,21 +28,36 @@ const INVALID_FILE = 'capture is off in a project whose settings are not valid: 
 /** Opens the parts that record commands and their fixes, and that compare them with other machines. */
 export async function openAgentServices(
   context: StartContext,
-  { ask, engine, errors, load, self, sharing, tag, traffic }: Core & { ask: Ask; self: NodeId; tag: string },
+  {
+    ask,
+    engine,
+    errors,
+    load,
+    local,
+    self,
+    sharing,
+    tag,
+    traffic,
+  }: Core & { ask: Ask; local: LocalDb; self: NodeId; tag: string },
 ) {
   const { clock, config, name, onStop, paths, remark, state } = context
-  const journal = journalOf(context)
-  const history = new History(
-    await journal(paths.history, HISTORY_MAX, 'failed and successful commands', redactedHistoryLine),
-  )
-  const team = await openProjects(context, { ask, engine, history, reports: () => reports, self, sharing, tag })
+  const [log, captures] = [new CommandLog(local), new Captures(local.table('captures'))]
+  const team = await openProjects(context, {
+    ask,
+    captures,
+    engine,
+    local,
+    reports: () => reports,
+    self,
+    sharing,
+    tag,
+  })
   const capture = new Capture({
     ask,
     boundary: team.boundary,
     clock,
     snapshots: new Snapshots(paths.workspaces),
-    history,
-    log: new CaptureLog(await journal(paths.captures, CAPTURE_LINES_MAX, 'the list of captures')),
+    captures,
     visibility: config.share.visibility,
     // Members read this log, so it does not name the folder.
     modeOf: (folder) => readCaptureMode(folder, () => remark('warn', INVALID_FILE)),
@@ -60,22 +67,21 @@ export async function openAgentServices(
     ask,
     boundary: team.boundary,
     clock,
-    sightings: new Sightings(await journal(paths.ways, WAY_LINES_MAX, 'the forms of commands that work')),
+    results: new WayResults(local.table('ways')),
     visibility: config.share.visibility,
     foldersOf: findFoldersIfCaptured,
     ended: (ran, item) => capture.endedByWay(ran, item),
   })
   const precedents = new Precedents({
     folder: state.precedents,
-    checks: new Checks(await journal(paths.checks, CHECK_LINES_MAX, 'the checks that have passed')),
+    passedIn: (clone) => log.inClone(clone, 'passed'),
     clones: () =>
       team.projects
         .list()
         .flatMap(({ folder, name: project, team: isTeam }) => (isTeam && folder ? { name: project, folder } : [])),
   })
-  const environments = 'the environments of commands'
-  const runs = new Runs(clock, await journal(paths.runs, RUN_LINES_MAX, environments))
-  const upgrades = new Upgrades(clock, await journal(paths.upgrades, UPGRADE_LINES_MAX, environments))
+  const runs = new Runs(clock, log)
+  const upgrades = new Upgrades(clock, local.table('upgrades'))
   const folders: Folders = new Folders({
     file: paths.folders,
     replaced: paths.replaced,
@@ -96,7 +102,7 @@ export async function openAgentServices(
     clock,
     traffic,
     errors,
-    capture,
+    captures,
     runs,
     upgrades,
     folders,
@@ -114,8 +120,9 @@ export async function openAgentServices(
     runs,
     upgrades,
     solved: (error) => errors.solved(error),
-    isRecorded,
   })
+  const warn = (error: unknown): void => remark('warn', `capture: ${String(error)}`)
+  const recorder = new Recorder({ log, capture, ways, comparison, clock, isRecorded, warn })
   const whyCaptureOff = async (folder: string) => (await explainCaptureOff(folder))?.why
   team.start()
   const { boundary, ensureAdopted, otherNodeOf, projects } = team
@@ -128,6 +135,7 @@ export async function openAgentServices(
     projects,
     comparison,
     folders,
+    recorder,
     reports,
     ways,
     whyCaptureOff,

@@ -42,7 +42,7 @@ export async function findFoldersIfCaptured(
 /** Returns why the fixes of commands in a folder are not captured; undefined if they are. */
 export async function explainCaptureOff(
   folder: string,
-): Promise<{ readonly why: string; readonly isFault?: true } | undefined> {
+): Promise<{ readonly why: string; readonly fault?: 'project' | 'settings' } | undefined> {
   try {
     const root = findRoot(folder)
     const subfolders = await findSubfolders(root)
@@ -55,7 +55,11 @@ export async function explainCaptureOff(
     }
     return undefined
   } catch (error) {
-    return { why: `capture is off: ${asSwarmError(error).message}`, isFault: true }
+    const isOfUser = await readModes('/').then(
+      () => false,
+      () => true,
+    )
+    return { why: `capture is off: ${asSwarmError(error).message}`, fault: isOfUser ? 'settings' : 'project' }
   }
 }
 

@@ -1,5 +1,5 @@
-import { type NodePaths, openJournal, type StatePaths } from '../common/files/index.ts'
 import { asSwarmError, type Clock, type LogLevel } from '../common/index.ts'
+import { type NodePaths, type StatePaths } from '../common/files/index.ts'
 import type { Config } from './config/index.ts'
 
 /** Values that the parts of a node share. */
@@ -49,11 +49,3 @@ export function trying({ remark }: NodeContext, write: () => void, what = ''): v
     remark('warn', `${what}${asSwarmError(error).message}`)
   }
 }
-
-/** Returns a function that opens a file of lines, which may lose its end in a crash. */
-export const journalOf =
-  ({ opened, remark }: StartContext) =>
-  async (file: string, linesMax: number, what: string, migrate?: (line: string) => string) => {
-    const onTrouble = (why: string): void => remark('warn', `${what} cannot be saved: ${why}`)
-    return opened(await openJournal({ file, linesMax, migrate, onTrouble }))
-  }

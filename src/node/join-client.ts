@@ -1,4 +1,4 @@
-import { type NodeId, readJson } from '../common/index.ts'
+import { type NodeId, readJson, readRefusal } from '../common/index.ts'
 import { nodeFlags } from '../common/files/index.ts'
 import {
   JOIN_REQUEST_VERSION,
@@ -246,7 +246,7 @@ export class JoinClient {
       return 'moved'
     }
     this.#reportRefusal(address, why)
-    if (this.standing.isExcluded && why.startsWith('the token ')) this.#tokenRefusedAt.add(address)
+    if (this.standing.isExcluded && readRefusal(why).code === 'token') this.#tokenRefusedAt.add(address)
     return 'not-admitted'
   }
 
@@ -358,7 +358,7 @@ export class JoinClient {
   /** Returns the next step for the user if the token was the reason for a refusal. */
   #remedy(why: string): string {
     const { role, token } = this.#parts
-    if (!token || !why.startsWith('the token ')) return ''
+    if (!token || readRefusal(why).code !== 'token') return ''
     const { roles } = token.ticket
     return role === null || roles.includes(role)
       ? `. Create another one there: mcp-swarm token new. Then here: MCP_SWARM_TOKEN=… ${restartCommand(this.#parts)}`

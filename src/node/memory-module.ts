@@ -22,7 +22,6 @@ import {
   toPromise,
   warningAgainst,
 } from '../common/index.ts'
-import { OutboxFile } from '../common/files/index.ts'
 import { type ItemView, Scopes } from '../knowledge/items/index.ts'
 import { outbound, type Redacted } from '../privacy/safety/index.ts'
 import type { Embedded, Embedder } from '../resolve/index.ts'
@@ -43,11 +42,13 @@ import {
   questionKey,
   type Recalled,
 } from './memory/index.ts'
+import { openOutbox } from './outbox.ts'
 import { isOutdated, type QuestionRecorder } from './reports/index.ts'
+import type { LocalDb } from './storage/index.ts'
 
 /** Memories that may wait on disk while the store cannot be reached: a day of a busy machine. */
 const WAITING_MAX = 20_000
-const WAITING_BYTES_MAX = 64 * 1024 * 1024
+const WAITING_CHARS_MAX = 64 * 1024 * 1024
 /** Leaves room in a frame for the message around a reply. */
 const REPLY_BYTES_MAX = FRAME_BYTES_MAX - 1024
 
@@ -55,6 +56,7 @@ const REPLY_BYTES_MAX = FRAME_BYTES_MAX - 1024
 export async function openMemory(
   { clock, config, paths, remark: note }: NodeContext,
   node: string,
+  local: LocalDb,
   embedder: Embedder | undefined,
 ): Promise<MemoryService | undefined> {
   if (!config.with.includes('memory')) return undefined
@@ -64,16 +66,10 @@ export async function openMemory(
   if (config.memory.projects.some((one) => projectName(one) === undefined))
     note('warn', 'memory.projects has an entry that matches no project: use the URL of `git remote get-url origin`')
   const { openMemoryStore } = await import('./storage/memory/index.ts')
-  const outbox = await OutboxFile.open<MemoryDraft>({
-    file: paths.memoryOutbox,
-    entriesMax: WAITING_MAX,
-    bytesMax: WAITING_BYTES_MAX,
-    read: readDraft,
-  })
-  const projects = await OutboxFile.open({
-    file: paths.memoryProjects,
-    entriesMax: Infinity,
-    bytesMax: Infinity,
+  const limits = { entriesMax: WAITING_MAX, charsMax: WAITING_CHARS_MAX }
+  const outbox = openOutbox<MemoryDraft>(local, { table: 'memory_waits', ...limits, read: readDraft })
+  const projects = openOutbox(local, {
+    table: 'memory_projects',
     read: (name) => (typeof name === 'string' ? name : undefined),
   })
   const { countMax, keepDays } = config.memory

@@ -110,7 +110,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   if (stored.row > 0)
     for (const file of missing)
       remark('warn', `${file} was missing and was created again: restore it from a backup if you have one`)
-  const modules = await openModules(context, self)
+  const modules = await openModules(context, self, data.local)
   const { failed, fault, uncaught } = faultHandler(context, log)
   const reports = (): Reports => services.reports
   const core = await startEngine(context, { ...admitted, data, modules, reports, onEvent: emit, fault }, stored)
@@ -140,7 +140,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     tell: emit,
   })
   const requests = wayOfRequests(context, { ...running, ...modules, awaited, own: () => own })
-  const services = await openAgentServices(context, { ...running, self, ask: requests.askAgain })
+  const services = await openAgentServices(context, { ...running, self, local: data.local, ask: requests.askAgain })
   own = services
   options.beforeListening?.()
   gateway = await openApi(context, core, lan, {

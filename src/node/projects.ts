@@ -1,6 +1,6 @@
-import type { History } from '../capture/index.ts'
+import type { Captures } from '../capture/index.ts'
 import { asSwarmError, Coalescer, isItemId, type NodeId, nodeId } from '../common/index.ts'
-import { nodePaths, readText, readTextIfThere, replaceSecret, statePaths, tryRemove } from '../common/files/index.ts'
+import { formerPaths, nodePaths, readText, readTextIfThere, statePaths, tryRemove } from '../common/files/index.ts'
 import { Scopes } from '../knowledge/items/index.ts'
 import { adoptEarlierItems, Boundary, Colleagues, Projects } from '../privacy/projects/index.ts'
 import { findProjectNode } from '../repository/index.ts'
@@ -11,6 +11,7 @@ import type { Ask } from './engine/index.ts'
 import { reportPeers } from './gateway-ports.ts'
 import type { Reports } from './reports/index.ts'
 import type { Core } from './start-engine.ts'
+import { LocalDb } from './storage/index.ts'
 
 /** Interval for noticing new members, a changed swarm setting and a push. Nothing is sent unless there is one. Milliseconds. */
 const CHECK_MS = 3_000
@@ -18,7 +19,8 @@ const ANSWER_MS_MAX = 2_000
 
 interface Parts extends Pick<Core, 'engine' | 'sharing'> {
   readonly ask: Ask
-  readonly history: History
+  readonly captures: Captures
+  readonly local: LocalDb
   readonly reports: () => Reports
   readonly self: NodeId
   readonly tag: string
@@ -27,14 +29,15 @@ interface Parts extends Pick<Core, 'engine' | 'sharing'> {
 /** Opens the parts that decide what leaves this machine. */
 export async function openProjects(
   context: StartContext,
-  { ask, engine, history, reports, self, sharing, tag }: Parts,
+  { ask, captures, engine, local, reports, self, sharing, tag }: Parts,
 ) {
   const { clock, config, name, onStop, paths, remark, state } = context
-  const fileOf = async (file: string) => ({
-    file,
-    stored: await readTextIfThere(file),
-    write: (text: string) => replaceSecret(file, text, 'the list of projects'),
+  const table = local.table<string>('state')
+  const stateOf = (key: 'commits' | 'projects') => ({
+    stored: table.of(key)[0] ?? '',
+    write: (text: string) => table.put(key, text),
   })
+  const former = formerPaths(paths)
   // Members read this log, so it names no project.
   const warn = (error: unknown): void => remark('warn', `team projects: ${asSwarmError(error).code}`)
   const isGuest = (node: string): boolean => engine.guestSince(nodeId(node)) !== undefined
@@ -45,7 +48,8 @@ export async function openProjects(
       .then(() => boundary.release())
       .catch(warn)
   const projects = new Projects({
-    ...(await fileOf(paths.projects)),
+    ...stateOf('projects'),
+    file: paths.local,
     swarm: tag,
     patterns: () => engine.teamPatterns(),
     isGuest: (node) => isGuest(node) || isGuest(self),
@@ -71,7 +75,7 @@ export async function openProjects(
     patched: (id, root) => pushes.watch(id, root),
   })
   const pushes: Pushes = new Pushes({
-    ...(await fileOf(paths.commits)),
+    ...stateOf('commits'),
     ask,
     clock,
     amend: (id, origin, root) => boundary.amend(id, { origin }, { folders: [root] }),
@@ -82,9 +86,9 @@ export async function openProjects(
       ask,
       self,
       ownItems: () => engine.ownItems(),
-      stored: await readTextIfThere(paths.waiting),
+      stored: await readTextIfThere(former.waiting),
       async findProject({ id, origin, scope }) {
-        const [folder, key = ''] = [history.rootOf(id), scope?.project ?? origin?.project]
+        const [folder, key = ''] = [captures.rootOf(id), scope?.project ?? origin?.project]
         return (
           (folder && (await projects.nameOf(folder))) ??
           projects.find((one) => scopes.keys(one).includes(key))?.name ??
@@ -92,20 +96,20 @@ export async function openProjects(
         )
       },
       replaced(id, by) {
-        history.replace(id, by, clock.now())
+        captures.replace(id, by)
         pushes.replace(id, by)
       },
     })
-    tryRemove(paths.waiting)
+    tryRemove(former.waiting)
     for (const [line, isKept] of new Map(
-      readText(paths.reviewed)
+      readText(former.reviewed)
         .split('\n')
         .map((one) => [one.slice(1), one.startsWith('+')]),
     )) {
       const [id = '', mark] = line.split(' ')
       if (isKept && isItemId(id)) await ask('mark-read', { id, mark })
     }
-    tryRemove(paths.reviewed)
+    tryRemove(former.reviewed)
   }
   const adoptions = new Coalescer(adopt)
   let isAdopted = false

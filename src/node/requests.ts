@@ -3,11 +3,10 @@ import type { GatewayParts } from '../api/gateway/index.ts'
 import { remembering, SwarmError } from '../common/index.ts'
 import { Scopes } from '../knowledge/items/index.ts'
 import type { Projects } from '../privacy/projects/index.ts'
-import { addOrigins } from '../repository/origin/index.ts'
-import { addPageFixes, itemsOf } from '../repository/pages/index.ts'
 import { withDraft } from './adviser/index.ts'
 import type { NodeContext } from './context.ts'
 import { type Ask, isChange, isDecision, type Request } from './engine/index.ts'
+import { problemOf } from './engine/context/index.ts'
 import { LargeLogs } from './large-logs.ts'
 import { memoryFor } from './memory-module.ts'
 import { createMemoryNodeChooser } from './memory-node.ts'
@@ -31,7 +30,7 @@ const KEYS = { charsMax: 500, totalMax: 200_000 }
 export function wayOfRequests(
   context: NodeContext,
   parts: Admitted & Core & Modules & { awaited: AwaitedFixes; own: () => OwnProjects | undefined },
-): Pick<GatewayParts, 'ask' | 'askAgain' | 'memory'> {
+): Pick<GatewayParts, 'ask' | 'askAgain' | 'clones' | 'memory' | 'readErrors'> {
   const { config, remark } = context
   const { adviser, awaited, engine, entry, errors, key, own, sharing, starter, traffic } = parts
   const largeLogs = new LargeLogs()
@@ -69,18 +68,6 @@ export function wayOfRequests(
     return withDraft(adviser, input, reply as GuideAnswer, (text) => remark('warn', text))
   }
 
-  const itemOf = itemsOf(asAsk(answer))
-  /** Comes last, because what it reads from clones and pages must reach neither the memory nor the counts. */
-  const withClones =
-    (answering: typeof answer): typeof answer =>
-    async (request) => {
-      if (request.kind !== 'resolve') return answering(request)
-      const clones = request.input.folder === undefined ? undefined : own()?.projects.names().flatMap(keysOf)
-      const input = { ...request.input, clones }
-      const answer = await addPageFixes(answering({ ...request, input }) as Promise<Answer>, input, itemOf)
-      return addOrigins(answer, input, (key) => own()?.projects.find((name) => keysOf(name).includes(key)))
-    }
-
   const { memory, remembered } = memoryFor(
     key.self,
     sharing,
@@ -88,7 +75,16 @@ export function wayOfRequests(
     (item) => starter()?.items.has(item) === true,
     asAsk(answer),
   )
-  return { ask: asAsk(withClones(ask)), askAgain: asAsk(withClones(answer)), memory }
+  return {
+    ask: asAsk(ask),
+    askAgain: asAsk(answer),
+    memory,
+    readErrors: (input) => largeLogs.afterReading({ kind: 'resolve', input }, async () => problemOf(input)),
+    clones: {
+      keys: () => own()?.projects.names().flatMap(keysOf) ?? [],
+      find: (wanted) => own()?.projects.find((name) => keysOf(name).includes(wanted)),
+    },
+  }
 }
 
 const asAsk =

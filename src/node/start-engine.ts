@@ -6,17 +6,18 @@ import type { Answer } from '../answer/schemas/index.ts'
 import { CHECKOUT } from '../answer/starter/index.ts'
 import { Load } from '../api/http/index.ts'
 import { type NodeId, type Random, readJson } from '../common/index.ts'
-import { SHOWN_MAX, shownIn } from '../knowledge/items/index.ts'
+import { shownIn } from '../knowledge/items/index.ts'
 import { FOLDER_CHECK } from '../repository/origin/index.ts'
 import { createIdentity, encodeGroupKey, systemTimers } from '../swarm/network/index.ts'
 import { timings } from '../swarm/raft/index.ts'
-import { journalOf, type NodeContext, type StartContext, trying } from './context.ts'
+import { type NodeContext, type StartContext, trying } from './context.ts'
 import { Engine, type EngineParts } from './engine/index.ts'
 import { Ticker } from './engine/context/index.ts'
+import { testForTexts } from './erased-texts.ts'
 import { keepMembership } from './membership.ts'
 import { answered, serveMemory } from './memory-module.ts'
 import type { Modules } from './modules.ts'
-import { BY_KEY, ERROR_LINES_MAX, ErrorCounts, type Reports, Traffic, TRAFFIC_LINES_MAX } from './reports/index.ts'
+import { BY_KEY, ErrorCounts, type Reports, Traffic } from './reports/index.ts'
 import { createPlaceCheck, loadOrigin, loadSleepTime, renewOrigin, saveSleepTime } from './state-dir.ts'
 import type { NodeData, Stored } from './stores.ts'
 import type { Admitted } from './swarm-entry.ts'
@@ -50,28 +51,21 @@ export interface Core {
 
 /** Creates the engine, and connects it to the network and the timers. */
 export async function startEngine(context: StartContext, parts: CoreParts, stored: Stored): Promise<Core> {
-  const { clock, config, name, onStop, paths, version } = context
+  const { clock, config, name, onStop, version } = context
   const { admission, data, entry, fault, key, membership, onEvent } = parts
   const { embedder, memory, names, starter } = parts.modules
   const { group, role } = membership
   const transport = await createTransport(context, parts, () => engine)
-  const errors: ErrorCounts = new ErrorCounts(
-    clock,
-    await journalOf(context)(paths.errors, ERROR_LINES_MAX, 'recurring errors'),
-    (item) => engine.isConfirmed(item),
-  )
+  const errors: ErrorCounts = new ErrorCounts(clock, data.local.table('errors'), (item) => engine.isConfirmed(item))
   const load = new Load()
-  const traffic = new Traffic(
-    clock,
-    await journalOf(context)(paths.traffic, TRAFFIC_LINES_MAX, 'the counts of questions'),
-  )
+  const traffic = new Traffic(clock, data.local.table('traffic'))
   const sharing = { ...config.share, projectSalt: encodeGroupKey(group), formerSalts: membership.formerGroups }
   const timing = timings[config.coordination.timing]
   let ticker: Ticker | undefined
   const isGuest = (node: NodeId): boolean => engine.guestSince(node) !== undefined
   const engine: Engine = new Engine(
     {
-      ...(await createStoragePorts(context, data, stored, key.self)),
+      ...createStoragePorts(context, data, stored, key.self),
       identity: createIdentity(key),
       admission,
       name,
@@ -82,6 +76,11 @@ export async function startEngine(context: StartContext, parts: CoreParts, store
       transport,
       ...(embedder ? { embedder } : {}),
       eraseMemories: memory && ((items, done) => void answered(memory.erase(items), done)),
+      eraseRecords(bodies) {
+        const isErased = testForTexts(bodies)
+        traffic.erase(isErased)
+        data.local.erase(isErased)
+      },
       builtIn: starter,
       checkout: CHECKOUT,
       folderCheck: FOLDER_CHECK,
@@ -137,10 +136,10 @@ export async function startEngine(context: StartContext, parts: CoreParts, store
 }
 
 /** Returns the parts of the engine that read and write this node's files. */
-async function createStoragePorts(context: StartContext, data: NodeData, stored: Stored, self: NodeId) {
+function createStoragePorts(context: StartContext, data: NodeData, stored: Stored, self: NodeId) {
   const { paths } = context
   const { found, indexed, logs, raft, search, store, tasks } = data
-  const shown = await journalOf(context)(paths.shown, SHOWN_MAX, 'the list of shown items')
+  const shown = data.local.table('receipts')
   const checkPlace = createPlaceCheck(paths)
   const keepOrigin = stored.row > 0 && stored.repaired === undefined
   return {
@@ -155,8 +154,8 @@ async function createStoragePorts(context: StartContext, data: NodeData, stored:
       keepMembership(paths, kept)
     },
     trust: {
-      shown: shown.lines.flatMap((line) => shownIn(line) ?? []),
-      keepShown: (one) => shown.append(JSON.stringify(one)),
+      shown: shown.all().flatMap((one) => shownIn(one) ?? []),
+      keepShown: (one) => shown.add('', one),
       os: process.platform,
     },
     indexedRow: indexed.row,

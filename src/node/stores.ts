@@ -5,13 +5,18 @@ import { readReason, tryRemove, unfinished } from '../common/files/index.ts'
 import { systemTimers } from '../swarm/network/index.ts'
 import type { NodeContext, StartContext } from './context.ts'
 import { countLost, findNewestBackup, recordDamage } from './damage.ts'
+import { importFormerFiles } from './former-files.ts'
 import { readIdentityIfThere } from './state-dir.ts'
-import { openKnowledgeStore, openRaftStore, openRequestStore, openSearchIndex } from './storage/index.ts'
+import { LocalDb, openKnowledgeStore, openRaftStore, openRequestStore, openSearchIndex } from './storage/index.ts'
 
 /** Opens the databases, and the Raft log of the swarm `tag`. */
 export async function openData(context: StartContext, tag: string) {
   const { clock, onStop, opened, paths, remark } = context
   const { tasks, indexed, search, store, stored } = await openStores(context, onStop)
+  const onTrouble = ({ message, next }: SwarmError): void =>
+    remark('warn', `commands and questions are not recorded: ${message}${next ? ` (${next})` : ''}`)
+  const local = opened(new LocalDb(paths.local, { clock, onTrouble }))
+  await importFormerFiles(local, context)
   const logs = watchLogs(context)
   onStop(logs.start())
   if (tasks.repaired) recordDamage(context, tasks.repaired)
@@ -29,7 +34,7 @@ export async function openData(context: StartContext, tag: string) {
     remark('warn', `${message}${next ? ` (${next})` : ''}`)
     return { kind: 'unusable', why: message } as const
   })
-  return { found, indexed, logs, raft, search, store, stored, tasks }
+  return { found, indexed, local, logs, raft, search, store, stored, tasks }
 }
 type Opened = Awaited<ReturnType<typeof openData>>
 export type NodeData = Omit<Opened, 'stored'>

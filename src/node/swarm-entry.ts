@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { asSwarmError, messageOf, type NodeId } from '../common/index.ts'
+import { asSwarmError, messageOf, type NodeId, readRefusal } from '../common/index.ts'
 import { isProjectNode, nodeFlags } from '../common/files/index.ts'
 import {
   Admission,
@@ -35,9 +35,6 @@ const FIRST_MS_MAX = 3_000
 const JITTER_MS = 500
 /** Rounds between two checks of a connected member's files and certificate, to keep an idle node quiet. */
 const MEMBER_CHECK_EVERY = 5
-
-/** Matches a member's refusal because this node's certificate was revoked. */
-const REVOKED = /^it refused this node: (it was revoked|the node that admitted it was revoked)/
 
 const NEW_IDENTITY = 'it has a new identity, which a member must approve'
 
@@ -195,7 +192,7 @@ export class SwarmEntry {
   async #askAgain(admission: Admission, node: EntryNode, round: number, why: string): Promise<boolean> {
     const { key, state } = this.#parts
     const { swarm } = admission.authority
-    if (admission.isRevoked(key.self) || why === 'it was revoked') {
+    if (admission.isRevoked(key.self) || why === 'revoked') {
       // With the swarm's key, the new identity would join without asking.
       const aside = admission.hasKey ? `move ${state.swarmKey} away, ` : ''
       const flags = nodeFlags(this.#parts)
@@ -255,8 +252,11 @@ export class SwarmEntry {
   async #refusedBy(admission: Admission, node: EntryNode): Promise<string | undefined> {
     const peers = admission.isAlone ? undefined : await node.unreached()
     if (peers === undefined) this.#refusal = undefined
-    for (const { id, lastError = '' } of peers ?? [])
-      if (admission.certificateOf(id)) this.#refusal ??= REVOKED.exec(lastError)?.[1]
+    for (const { id, lastError = '' } of peers ?? []) {
+      const { by, code } = readRefusal(lastError)
+      const isRevoked = by === 'peer' && (code === 'revoked' || code === 'issuer-revoked')
+      if (isRevoked && admission.certificateOf(id)) this.#refusal ??= code
+    }
     return this.#refusal
   }
 }

@@ -23,4 +23,4 @@ export {
   readRange,
 } from './history.ts'
 export { findTrackedLines, findTrackedTexts, listFiles, listIgnored, listNotCheckedOut } from './tracked.ts'
-export { listEdits } from './working-tree.ts'
+export { listEdits, readEditState } from './working-tree.ts'

@@ -1,5 +1,7 @@
 import { existsSync } from 'node:fs'
+import { lstat, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { sha256, shortHash } from '../common/index.ts'
 import { FileCache } from './files.ts'
 import { type GitOptions, runGit } from './git.ts'
 import { findGitFolders } from './location.ts'
@@ -149,3 +151,21 @@ export const listEdits = (root: string): Promise<readonly string[]> =>
     ({ edits }) => edits.map(({ file }) => file),
     () => [],
   )
+
+/** Uncommitted files, and bytes of them, up to which their state is read. */
+const STATE_MAX = { files: 200, bytes: 8 * 1024 * 1024 }
+
+/**
+ * Returns a hash of the uncommitted edits of a checkout, which is equal wherever they are; empty without any. Returns
+ * undefined if they are too many, or if one was made after `until`, in milliseconds since 1970.
+ */
+export async function readEditState(root: string, until: number): Promise<string | undefined> {
+  const files = (await readWorkingTree(root).catch(() => undefined))?.edits.map(({ file }) => file).toSorted()
+  if (!files || files.length > STATE_MAX.files) return undefined
+  const stats = await Promise.all(files.map((file) => lstat(join(root, file)).catch(() => undefined)))
+  const bytes = stats.reduce((sum, stat) => sum + (stat?.size ?? 0), 0)
+  if (bytes > STATE_MAX.bytes || stats.some((stat) => stat && stat.ctimeMs > until)) return undefined
+  const contentOf = async (file: string, at: number): Promise<string> =>
+    stats[at]?.isFile() ? sha256(await readFile(join(root, file), 'latin1').catch(() => '')) : ''
+  return files.length === 0 ? '' : shortHash(JSON.stringify([files, await Promise.all(files.map(contentOf))]), 20)
+}

@@ -1,6 +1,4 @@
 import assert from 'node:assert/strict'
-import { existsSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { test } from 'node:test'
 import { barriersOf, openBrowser, whyNoBrowser } from '../support/browser.ts'
 import { until } from '../support/cli.ts'
@@ -33,11 +31,6 @@ test('dashboard: Metrics counts the questions of all nodes, and names a gap', { 
   })
 
   await t.test('a dead node is named, and its counts return with it', async () => {
-    const file = join(group.home.dir, 'nodes', 'beta', 'traffic.jsonl')
-    await until(
-      'beta has saved them',
-      () => existsSync(file) && /(?:resolve[^]*){3}/.test(readFileSync(file, 'utf8')),
-    )
     await group.kill('beta')
     await shows(/No answer from beta, .* 1 question 0 %/)
     await group.start('beta')

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { DatabaseSync } from 'node:sqlite'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -237,8 +238,15 @@ test('one node stores questions and answers for others, moves them to a server, 
       const { checks } = await home.json<Doctor>(on('a', 'doctor'), { env })
       assert.equal(checks.find(({ name }) => name === 'memory')?.result, 'problem')
 
-      const outbox = readFileSync(join(home.dir, 'nodes', 'a', 'memory-waits.jsonl'), 'utf8')
-      assert.match(outbox, /"question":"Is the server away\?"/)
+      using local = new DatabaseSync(join(home.dir, 'nodes', 'a', 'local.db'), { readOnly: true })
+      assert.match(
+        local
+          .prepare('SELECT body FROM memory_waits')
+          .all()
+          .map(({ body }) => body)
+          .join(),
+        /"question":"Is the server away\?"/,
+      )
 
       await server.run()
       const isStored = async (): Promise<boolean> => (await memory('a'))?.queued === 0

@@ -43,7 +43,7 @@ test('memories keep their project and visibility on a new machine', async (t) =>
 
   await t.test('a project without a recorded name is found in the same swarm, and refused in another', async () => {
     await old.cli(['stop'])
-    rmSync(join(old.dir, 'nodes', 'a', 'memory-projects.jsonl'))
+    rmSync(join(old.dir, 'nodes', 'a', 'local.db'))
     await start(old)
     const { stdout: unnamed } = await old.cli(['memory', 'export'], { cwd: lib })
     const { code, stderr } = await take(fresh, unnamed)

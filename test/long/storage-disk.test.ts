@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { nodePaths, OutboxFile, statePaths } from '../../src/common/files/index.ts'
+import { nodePaths, statePaths } from '../../src/common/files/index.ts'
 import { openStores } from '../../src/node/stores.ts'
 import { openKnowledgeStore, openSearchIndex } from '../../src/node/storage/index.ts'
 import { remount, smallDisk } from '../support/small-disk.ts'
@@ -105,14 +105,4 @@ test('a start that a full disk ends asks to run the command again', async (t) =>
     openStores(context as never, (close) => t.after(close)),
     { code: 'SWARM_DISK_FULL', next: /run the command again/ },
   )
-})
-
-test('an outbox that is larger than the free space opens, and leaves no partial copy', async (t) => {
-  const disk = smallDisk(t, '1m')
-  if (!disk) return
-  const file = join(disk, 'waits')
-  writeFileSync(file, `"${'x'.repeat(1_000)}"\n`.repeat(700))
-  const outbox = await OutboxFile.open({ file, entriesMax: Infinity, bytesMax: Infinity, read: (one) => one })
-  await assert.rejects(outbox.drop(1), { code: 'SWARM_DISK_FULL' })
-  assert.deepEqual([outbox.size, readdirSync(disk)], [700, ['waits']])
 })

@@ -2,8 +2,9 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { ItemId } from '../../src/common/index.ts'
 import { guideWithinBudget, withinBudget } from '../../src/answer/items/index.ts'
-import { answerForAgent, fixForHook, guideForAgent, guideForTerminal } from '../../src/answer/render/index.ts'
+import { answerForAgent, guideForAgent, guideForTerminal } from '../../src/answer/render/index.ts'
 import { simulate, type World } from '../../src/swarm/simulation/index.ts'
+import { firstForHook } from '../support/local.ts'
 
 const ERROR = 'Error: ledger checksum mismatch in shard'
 const FIX = { error: ERROR, action: 'Rebuild the ledger' }
@@ -296,7 +297,7 @@ test('a pitfall that names the command of a fix comes before it', () => {
   })
   const [first, second] = world.resolve('a', ERROR).fixes
   assert.deepEqual([first?.id, second?.id, second?.differs], [pitfall.id, id, ['a pitfall names its command']])
-  assert.doesNotMatch(fixForHook(world.resolve('a', ERROR)), /Commands of it/)
+  assert.doesNotMatch(firstForHook(world.resolve('a', ERROR)), /Commands of it/)
 })
 
 test('a fix for the project of the question comes before one for everyone', () => {
@@ -325,9 +326,9 @@ test('an adapted fix is known once it has worked for that name', () => {
 test('a hook points to an action that says more than its commands', () => {
   const world = simulate({ seed: 27, nodes: 1 }).run(20)
   const { id } = world.share('a', { ...FIX, commands: [{ run: 'make ledger' }] })
-  assert.doesNotMatch(fixForHook(world.resolve('a', ERROR)), /to read it/)
+  assert.doesNotMatch(firstForHook(world.resolve('a', ERROR)), /to read it/)
   edit(world, id, { action: 'Stop the worker, or the queue is lost. Then rebuild.' })
-  assert.match(fixForHook(settle(world).resolve('a', ERROR)), /to read it/)
+  assert.match(firstForHook(settle(world).resolve('a', ERROR)), /to read it/)
 })
 
 test('a pitfall also comes before a fix whose command was adapted', () => {

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { DAY_MS, type ItemId } from '../../src/common/index.ts'
-import { answerForAgent, fixForHook } from '../../src/answer/render/index.ts'
+import { answerForAgent } from '../../src/answer/render/index.ts'
 import { simulate, type World } from '../../src/swarm/simulation/index.ts'
+import { firstForHook } from '../support/local.ts'
 
 /* Projects change, and the fix that was right last year must give way. */
 
@@ -67,7 +68,7 @@ test('a pitfall is called one, and comes before a fix whose action is the comman
   const pitfall = share(world, 'b', 'Do not use npm here', 'pnpm add left-pad', { kind: 'pitfall', avoid })
   assert.deepEqual(idsOn(world, 'a'), [pitfall, fix])
   assert.match(answerForAgent(world.resolve('a', ERROR)), /^Known pitfall[^]*\nKnown fix/)
-  assert.match(fixForHook(world.resolve('a', ERROR)), /^KNOWN PITFALL/)
+  assert.match(firstForHook(world.resolve('a', ERROR)), /^KNOWN PITFALL/)
 })
 
 test('of two untried fixes, the one that is months newer comes first', () => {

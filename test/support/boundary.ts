@@ -1,6 +1,7 @@
-import { CaptureLog } from '../../src/capture/index.ts'
+import { Captures } from '../../src/capture/index.ts'
 import type { Ask } from '../../src/node/engine/index.ts'
 import type { GatewayParts } from '../../src/api/gateway/parts.ts'
+import { localTable } from './local.ts'
 
 export const TEAM_PROJECT = 'git.example.com/acme/shop'
 
@@ -29,5 +30,5 @@ export const captureParts = (ask: unknown) => ({
     ...openBoundary(ask as Ask),
     amend: async (id: string, patch: object) => (ask as Ask)('edit', { id, patch } as never).then(() => ({})),
   },
-  log: new CaptureLog({ lines: [], append: () => {}, close: async () => {} }),
+  captures: new Captures(localTable('captures')),
 })

@@ -10,6 +10,11 @@ import { Traffic } from '../../src/node/reports/traffic.ts'
 import type { MemoryPort } from '../../src/api/operations/parts.ts'
 import type { GatewayParts } from '../../src/api/gateway/parts.ts'
 import { Load } from '../../src/api/http/load.ts'
+import { Capture, type Ways } from '../../src/capture/index.ts'
+import { Recorder } from '../../src/capture/recorder/index.ts'
+import { problemOf } from '../../src/node/engine/context/index.ts'
+import { CommandLog } from '../../src/node/storage/index.ts'
+import { localDb } from './local.ts'
 import { openBoundary } from './boundary.ts'
 
 /** A memory whose server cannot be reached. */
@@ -60,7 +65,10 @@ export interface BenchOptions {
   /** Error that the node returns instead of an answer. */
   readonly fails?: () => Error | undefined
   /** Parts of the node behind the gateway; none by default. */
-  readonly behind?: Partial<GatewayParts>
+  readonly behind?: Partial<Omit<GatewayParts, 'capture' | 'ways'>> & {
+    readonly capture?: Partial<Capture>
+    readonly ways?: Partial<Ways>
+  }
 }
 
 /** A keyring in memory, whose disk keeps the last text. */
@@ -91,6 +99,28 @@ const NOTHING = {
   why: null,
 }
 
+const NO_WAYS = {
+  briefing: async () => undefined,
+  before: async () => undefined,
+  after: async () => undefined,
+  failed: async () => {},
+  passed: async () => [],
+  stepped: () => {},
+}
+
+const NO_CAPTURE = {
+  repeats: () => false,
+  editing: () => {},
+  missed: () => {},
+  starting: async () => {},
+  stepped: () => {},
+  failed: async () => {},
+  passed: async () => undefined,
+  keep: async () => undefined,
+  recent: () => [],
+  teach: async () => undefined,
+}
+
 /** The real gateway without a node behind it: every question gets an empty answer. */
 export function gatewayBench({
   facts = () =>
@@ -111,6 +141,8 @@ export function gatewayBench({
   const asked: string[] = []
   const logged: string[] = []
   const refusals: string[] = []
+  const capture = behind.capture instanceof Capture ? behind.capture : { ...NO_CAPTURE, ...behind.capture }
+  const ways = { ...NO_WAYS, ...behind.ways }
   const parts: GatewayParts = {
     ask: (question) => {
       asked.push(question)
@@ -143,15 +175,13 @@ export function gatewayBench({
       all: async () => [],
       errorsSharedOf: () => [],
       stages: async () => new Map(),
-      withElsewhere: async (answer) => answer,
+      elsewhere: async () => ({}),
     },
     comparison: {
       compare: async () => ({ fails: 0, passes: 0, recorded: true, differences: [], missing: [] }),
       forecast: async () => ({ packages: [], missing: [] }),
-      record: () => ({ read: Promise.resolve(), done: Promise.resolve() }),
       solved: () => {},
       changed: async () => ({}),
-      upgradeBefore: async () => undefined,
     },
     folders: {
       key: '',
@@ -175,33 +205,30 @@ export function gatewayBench({
     precedents: {
       elsewhere: async () => undefined,
       here: async () => undefined,
-      passed: async () => {},
       prepare: async () => undefined,
     },
-    ways: {
-      briefing: async () => undefined,
-      before: async () => undefined,
-      failed: async () => undefined,
-      passed: async () => [],
-      stepped: () => {},
-    },
-    capture: {
-      repeats: () => false,
-      editing: () => {},
-      starting: async () => {},
-      stepped: () => {},
-      failed: async () => {},
-      passed: async () => undefined,
-      keep: async () => undefined,
-      recent: () => [],
-      teach: async () => undefined,
-    },
+    recorder: new Recorder({
+      log: new CommandLog(localDb()),
+      capture,
+      ways,
+      comparison: {
+        record: () => ({ read: Promise.resolve(), done: Promise.resolve() }),
+        upgradeBefore: async () => undefined,
+      },
+      clock,
+      isRecorded: async () => true,
+      warn: (error) => void logged.push(String(error)),
+    }),
+    clones: { keys: () => [], find: () => undefined },
+    readErrors: async (input) => problemOf(input),
     keys,
     sessions,
     clock,
     version: '0',
     log: (level, line) => void (level === 'debug' ? refusals : logged).push(line),
     ...behind,
+    capture,
+    ways,
   }
   const app = createApp(kind, {
     ...parts,

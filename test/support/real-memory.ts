@@ -1,11 +1,12 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { OutboxFile } from '../../src/common/files/index.ts'
 import type { MemoryPort } from '../../src/api/operations/index.ts'
 import { type MemoryDraft, MemoryService } from '../../src/node/memory/index.ts'
 import { openMemoryHere } from './memory-here.ts'
 import type { Scope } from './scope.ts'
+import { openOutbox } from '../../src/node/outbox.ts'
+import { localDb } from './local.ts'
 
 /** Opens the memory module on a file of its own, which has this content at first. */
 export async function realMemory(
@@ -14,12 +15,7 @@ export async function realMemory(
 ): Promise<MemoryPort & { readonly service: MemoryService }> {
   const folder = mkdtempSync(join(tmpdir(), 'mcp-swarm-memory-'))
   writeFileSync(join(folder, 'memory.db'), content)
-  const outbox = await OutboxFile.open<MemoryDraft>({
-    file: join(folder, 'waits.jsonl'),
-    entriesMax: 100,
-    bytesMax: 1_000_000,
-    read: () => undefined,
-  })
+  const outbox = openOutbox<MemoryDraft>(localDb(), { table: 'memory_waits', entriesMax: 100, read: () => undefined })
   let now = Date.UTC(2026, 10, 22)
   const service = new MemoryService({
     open: () => openMemoryHere(join(folder, 'memory.db')),

@@ -3,7 +3,7 @@ import { itemId, nodeId, type NodeId, ok, type Result, seededRandom } from '../.
 import {
   type NodeReply,
   type RoutedQuestion,
-  type Finding,
+  type FoundItem,
   type NodeView,
   type NodeResult,
   Router,
@@ -91,7 +91,7 @@ export class RouterWorld {
   }
 
   /** Lets a node answer its oldest question. */
-  answer(node: NodeId, found: readonly Finding[] = [finding(1)]): void {
+  answer(node: NodeId, found: readonly FoundItem[] = [finding(1)]): void {
     const worked = { kind: 'worked', id: this.#oldest(node), found: onWire(found), open: 0, late: 0 } as const
     this.router.receive(node, worked)
   }
@@ -141,7 +141,7 @@ const viewOf = (at: number, given: Partial<NodeView>): NodeView => ({
   isSame: true,
   ...given,
 })
-export const finding = (n: number, confidence = 0.95): Finding => ({
+export const finding = (n: number, confidence = 0.95): FoundItem => ({
   item: itemId(`k_${n}`),
   level: 'exact',
   confidence,
@@ -149,5 +149,5 @@ export const finding = (n: number, confidence = 0.95): Finding => ({
   why: [],
   differs: [],
 })
-export const onWire = (found: readonly Finding[]) =>
+export const onWire = (found: readonly FoundItem[]) =>
   found.map((one) => ({ ...one, why: [...one.why], differs: [...one.differs] }))

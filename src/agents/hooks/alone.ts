@@ -1,5 +1,5 @@
+import { answerFailure, answerGoal, type AnswerParts } from '../../answer/index.ts'
 import { hintForPrompt } from '../../answer/render/index.ts'
-import type { Answer, GuideAnswer } from '../../answer/schemas/index.ts'
 import {
   bareCommand,
   hookEvents,
@@ -11,31 +11,18 @@ import {
 import { joinLines } from '../../common/index.ts'
 import { findProject, removeOwnSecrets } from '../../repository/index.ts'
 import { senderOf } from '../clients/index.ts'
-import {
-  AFTER,
-  answerWith,
-  commandOf,
-  endOf,
-  failureSoFar,
-  HookBody,
-  type HookEvent,
-  type HookFailure,
-  PROMPT,
-} from './call.ts'
-import { unseenFixes } from './fixes.ts'
-import { fixByShape, type RemoteCalls } from './remote.ts'
+import { AFTER, answerWith, commandOf, endOf, failureSoFar, HookBody, type HookEvent, PROMPT } from './call.ts'
+import { goalQuestion } from './prompt.ts'
 import { taskIn } from './task.ts'
+import { questionOf, textsFor } from './texts.ts'
 
 /* Answers a hook on a machine without a node. Nothing is captured, and no outcome is reported. */
 
 export interface HookSources {
   /** Returns false if another hook had this key before. */
   isFirst(key: string): boolean
-  /** Ask the checkout in `folder`. */
-  resolveHere(body: object, folder: string): Promise<Answer>
-  guideHere(body: object, folder: string): Promise<GuideAnswer>
-  /** Passes `ask` the node on another machine. Returns undefined without one, or if it fails. */
-  there(folder: string, ask: (node: RemoteCalls) => Promise<Answer | undefined>): Promise<Answer | undefined>
+  /** Returns the sources for a question about a folder. */
+  partsFor(folder: string): AnswerParts
 }
 
 /** Returns the answer in the agent's format; undefined if there is nothing to show. */
@@ -61,7 +48,7 @@ export async function hookWithoutNode(
 async function textForPrompt({ cwd = process.cwd(), prompt = '' }: HookEvent, sources: HookSources) {
   const goal = taskIn(prompt)
   if (goal === undefined || !sources.isFirst(goal)) return undefined
-  const hint = hintForPrompt(await sources.guideHere({ goal, agent: 'hook' }, cwd))
+  const hint = hintForPrompt((await answerGoal(await goalQuestion(goal, cwd), sources.partsFor(cwd))).answer)
   return hint && sources.isFirst(hint.key) ? hint.text : undefined
 }
 
@@ -75,29 +62,9 @@ async function textForCommand(given: HookEvent, sources: HookSources): Promise<s
   const failure = end === 'unfinished' ? failureSoFar(event) : end
   if (typeof failure !== 'object' || failure.output === '') return undefined
   if (!sources.isFirst(JSON.stringify([given['tool_use_id'], typed, failure.output]))) return undefined
-  const answer = await bestAnswer(failure, bare.command, bare.cwd, event.exit_code, sources)
-  const { shows = [], text } = unseenFixes({ all: answer, answer }, { hasSeen: () => false })
-  return text && sources.isFirst(shows.join()) ? text : undefined
-}
-
-/** A page of the checkout comes first, then the team's fix, then a built-in one. */
-async function bestAnswer(
-  { isSure, output: error }: HookFailure,
-  command: string,
-  folder: string,
-  exit: number | undefined,
-  sources: HookSources,
-): Promise<Answer> {
-  const exitCode = isSure && !isTrivial(command) ? exit || 1 : undefined
-  const question = {
-    exit_code: exitCode,
-    max_fixes: 1,
-    strict: true,
-    agent: 'hook',
-    project: await findProject(folder),
-  }
-  const here = await sources.resolveHere({ ...question, error, command }, folder)
-  if (here.fixes[0]?.file) return here
-  const failure = { text: error, command, exitCode }
-  return (await sources.there(folder, (node) => fixByShape(node, question, failure, folder))) ?? here
+  const { cwd: folder } = bare
+  const question = { ...questionOf(event, commandOf(event), failure), folder, project: await findProject(folder) }
+  const { findings } = await answerFailure({ ...question, isLocal: true }, sources.partsFor(folder))
+  const texts = textsFor(findings, () => false).filter(({ shows = [] }) => sources.isFirst(shows.join()))
+  return joinLines(...texts.map(({ text }) => text))
 }

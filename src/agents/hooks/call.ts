@@ -14,7 +14,7 @@ import {
   ranUntilTimeout,
   withoutWrapping,
 } from '../../capture/index.ts'
-import { type CommandPlace, shellOf } from '../../capture/runs/index.ts'
+import type { CommandPlace } from '../../capture/runs/index.ts'
 import { firstChars } from '../../common/index.ts'
 import { showsError } from '../../resolve/index.ts'
 import { isOfCursor, senderOf, textIn } from '../clients/index.ts'
@@ -35,7 +35,6 @@ export const HookBody = z.looseObject({
   started: z.number().optional().describe('Start of the command, milliseconds since 1970.'),
   duration: z.number().optional().describe('Duration of the command in milliseconds, if `started` is unknown.'),
   project,
-  draft: z.string().max(40).optional().describe('With the event `Keep`: the fix to save, as an answer named it.'),
   tool_name: z.string().max(200).optional(),
   tool_input: z.looseObject({ command: z.string().optional() }).optional(),
   tool_response: z.unknown().optional().describe('Output of the command, as text or in fields.'),
@@ -46,8 +45,6 @@ export const HookBody = z.looseObject({
 
 export type HookEvent = z.output<typeof HookBody>
 
-/** Event of `mcp-swarm run`, which has the exit code and waits for the captured fix. */
-export const RUN = 'Run'
 export const BEFORE = /^(?:PreToolUse|BeforeTool)$/
 export const PROMPT = /^(?:UserPromptSubmit|BeforeAgent|BeforeSubmitPrompt)$/
 export const AFTER = /^(?:PostToolUse|AfterTool)/
@@ -56,7 +53,7 @@ const COMMAND_CHARS = 4_000
 /** Usual time from the end of a command to its event. Milliseconds. */
 const HOOK_MS = 40
 /** Longest such time, on a busy machine. Milliseconds. */
-const HOOK_MS_MAX = 1_000
+const HOOK_DELAY_MS_MAX = 1_000
 /** `mcp-swarm run` and `ci` report their commands themselves. */
 const WRAPPED_BY_RUN = /\bmcp-swarm\S*\s+(?:run|ci)\b/
 
@@ -87,8 +84,8 @@ export interface HookCall extends HookRequest {
   readonly place: CommandPlace | undefined
   /** The project whose standing decides whether peers learn of the event. */
   readonly origin: Promise<string | undefined>
-  /** What the caller's variables allow, and the start of its session. */
-  readonly limits: Pick<CommandRun, 'isKept' | 'mode' | 'sessionSince' | 'visibility'>
+  /** What the caller's variables allow, the start of its session, and whether it has stopped waiting. */
+  readonly limits: Pick<CommandRun, 'isKept' | 'isLate' | 'mode' | 'sessionSince' | 'visibility'>
 }
 
 /** The event before a command. */
@@ -111,9 +108,9 @@ export type End = 'interrupted' | 'passed' | 'unclear' | 'unfinished' | HookFail
 export const commandOf = ({ tool_input: input }: HookEvent): string | undefined =>
   firstChars(input?.command?.trim() ?? '', COMMAND_CHARS) || undefined
 
-/** Returns a command without the shell's syntax around it; undefined for `run`, which passes an argument list. */
+/** Returns a command without the shell's syntax around it. */
 export function bareOf({ command, event }: HookCall, start?: Start): BareCommand | undefined {
-  if (event.hook_event_name === RUN || command === undefined) return undefined
+  if (command === undefined) return undefined
   // Claude Code reports the folder in which a command ended. A transcript has the right one.
   const isOfStart = start?.id !== undefined && start.id === event['tool_use_id']
   const startedIn = isOfStart && !senderOf(event)?.endsInTranscript && start.cwd
@@ -122,7 +119,7 @@ export function bareOf({ command, event }: HookCall, start?: Start): BareCommand
 
 /** Returns a command as capture needs it; false unless it is the owner's and its fix may be captured. */
 export function watchedOf(
-  { command, event, folder, limits, place, sessionKey }: HookCall,
+  { command, event, folder, limits, sessionKey }: HookCall,
   bare?: BareCommand,
   startedAt?: number,
 ): CommandRun | false {
@@ -132,8 +129,7 @@ export function watchedOf(
     cwd: bare?.cwd ?? folder,
     startedAt,
     ...limits,
-    shell: place && event.hook_event_name === RUN ? shellOf(place) : undefined,
-    agent: event.hook_event_name === RUN ? 'mcp-swarm run' : 'hook',
+    agent: 'hook',
     // Subagents have the session id of their parent.
     session: event['agent_id'] ? `${event.session_id}\n${sessionKey}` : event.session_id,
     transcript: event['transcript_path'],
@@ -141,17 +137,21 @@ export function watchedOf(
   }
 }
 
+/** Returns the environment of a call's command, with the project whose standing decides whether peers learn of it. */
+export const placeOfCall = async ({ origin, place }: HookCall): Promise<CommandPlace | undefined> =>
+  place && { ...place, origin: await origin }
+
 /** Returns when a command started. Claude Code asks for permission after its first event, and the user may edit meanwhile. */
 export function startOf(event: HookEvent, start: Start | undefined, now: number): number | undefined {
   const { duration, duration_ms: ranMs, started } = event
-  if (start && typeof ranMs === 'number') return Math.max(start.at, now - ranMs - HOOK_MS_MAX)
+  if (start && typeof ranMs === 'number') return Math.max(start.at, now - ranMs - HOOK_DELAY_MS_MAX)
   return started ?? start?.at ?? (duration && now - duration - HOOK_MS)
 }
 
 export function endOf(event: HookEvent, bare: BareCommand | undefined): End {
   const printed = textIn(event.tool_response)
   if (event.is_interrupt === true || ranUntilTimeout(event.error ?? printed, event.exit_code)) return 'interrupted'
-  if (event.hook_event_name !== RUN && isStillRunning(event)) return 'unfinished'
+  if (isStillRunning(event)) return 'unfinished'
   const end = bare?.tail ? endByOutput(bare, printed) : 'passed'
   if (end === 'failed') return { output: withoutWrapping(printed), isSure: true }
   const output = outputOfFailure(event) ?? (event.exit_code ? '' : undefined)
@@ -171,8 +171,7 @@ export function failureSoFar({ error, tool_response: response }: HookEvent): Hoo
 function outputOfFailure(event: HookEvent): string | undefined {
   const { error, exit_code: exit, tool_response: response } = event
   if (exit === 0) return undefined
-  if (error !== undefined && error.trim() !== '')
-    return event.hook_event_name === RUN ? error : withoutWrapping(error)
+  if (error !== undefined && error.trim() !== '') return withoutWrapping(error)
   // Claude Code reports failures with a separate event.
   if (typeof response === 'object' && response !== null && 'stdout' in response) return undefined
   const text = textIn(response)

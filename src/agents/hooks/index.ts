@@ -10,6 +10,5 @@ export {
   type HookRequest,
 } from './call.ts'
 export { createEventHandler, errorLogger } from './events.ts'
-export { warmUp } from './fixes.ts'
-export type { RemoteCalls } from './remote.ts'
+export { warmUp } from './failure.ts'
 export { HookSession, type HookText } from './session.ts'

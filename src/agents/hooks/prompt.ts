@@ -1,8 +1,6 @@
-import { setTimeout as sleep } from 'node:timers/promises'
-import { addPage } from '../../answer/index.ts'
+import { answerGoal, type AnswerParts, onThisNode } from '../../answer/index.ts'
 import { hintForPrompt } from '../../answer/render/index.ts'
-import type { Answer, GuideAnswer, GuideInput } from '../../answer/schemas/index.ts'
-import type { Ask } from '../../node/engine/index.ts'
+import type { GuideAnswer, GuideInput } from '../../answer/schemas/index.ts'
 import { findProject } from '../../repository/index.ts'
 import type { HookCall } from './call.ts'
 import type { HookParts } from './parts.ts'
@@ -13,13 +11,10 @@ import { taskIn } from './task.ts'
  * stored nor sent, and no error of this file is logged with its message.
  */
 
-/** Time after which a precedent counts as late, because its index is still being built. Milliseconds. */
-const PRECEDENT_MS_MAX = 120
-/** Time after which the prompt goes on without a text. Milliseconds. */
-const PROMPT_MS_MAX = 200
+/** The deadline of an answer. A precedent is later while its index is being built. Milliseconds. */
+const ANSWER_MS = 150
 
 const NO_GUIDE: GuideAnswer = { match: 'none', guide: null, others: [], receipt: null }
-const NO_FIXES: Pick<Answer, 'fixes'> = { fixes: [] }
 
 export interface PromptHandler {
   /** Resolves when the answer may be sent. */
@@ -28,46 +23,46 @@ export interface PromptHandler {
   prepare(folder: string): void
 }
 
-export function createPromptHandler(parts: HookParts): PromptHandler {
-  const { askAgain, log, precedents, settings } = parts
-  const failed = (): undefined => void log('warn', 'guides, pages or commits for a prompt cannot be read')
-  // The node sends a search for notes to its embedding endpoint.
-  const isSet = (name: string): boolean => settings.some(({ key, value }) => key === name && value)
-  const forPages = isSet('embeddings.url') ? { ...parts, askAgain: (async () => NO_FIXES) as Ask } : parts
-
-  /** Most of the time for a goal goes to the built-in guides, which a prompt never gets. */
-  const mayAskForGuide = async (): Promise<boolean> =>
-    (await askAgain('list', { kind: 'guide', limit: 1 })).items.length > 0
-
-  const inputOf = async (goal: string, folder: string): Promise<GuideInput> => {
-    const project = await findProject(folder)
-    return {
-      goal,
-      folder,
-      project,
-      env: { os: process.platform },
-      isLocal: true,
-      withValues: true,
-      via: 'api',
-      agent: 'hook',
-    }
+export async function goalQuestion(goal: string, folder: string): Promise<GuideInput> {
+  return {
+    goal,
+    folder,
+    project: await findProject(folder),
+    isLocal: true,
+    withValues: true,
+    via: 'api',
+    agent: 'hook',
   }
+}
 
-  const askForGuide = async (input: GuideInput): Promise<GuideAnswer> =>
-    (await mayAskForGuide()) ? askAgain('guide', input) : NO_GUIDE
+/** Returns the sources for a question that nobody has asked: they leave no trace of it, and read no other project. */
+function unasked(parts: HookParts): AnswerParts {
+  const { askAgain, precedents, settings } = parts
+  const { team, ...rest } = onThisNode(parts)
+  // The node sends a search for notes to its embedding endpoint.
+  const hasEndpoint = settings.some(({ key, value }) => key === 'embeddings.url' && value)
+  // Most of the time for a goal goes to the built-in guides, which a prompt never gets.
+  const guide = async (input: GuideInput): Promise<GuideAnswer> =>
+    (await askAgain('list', { kind: 'guide', limit: 1 })).items.length > 0 ? askAgain('guide', input) : NO_GUIDE
+  return {
+    ...rest,
+    team: { ...team, guide, ...(hasEndpoint && { notes: async () => [] }) },
+    precedents: { here: (folder, goal) => precedents.here(folder, goal), elsewhere: async () => undefined },
+  }
+}
+
+export function createPromptHandler(parts: HookParts): PromptHandler {
+  const failed = (): undefined => void parts.log('warn', 'guides, pages or commits for a prompt cannot be read')
 
   const answer = async ({ say, session }: HookCall, goal: string, folder: string): Promise<void> => {
-    const tell = (hint: ReturnType<typeof hintForPrompt>): void => {
+    let hasHint = false
+    const tell = (found: Partial<GuideAnswer>): void => {
+      const hint = hasHint ? undefined : hintForPrompt(found)
+      hasHint ||= hint !== undefined
       if (hint && !session.hasSeen(hint.key)) say({ text: hint.text, shows: [hint.key], isForPrompt: true })
     }
-    const searched = precedents.here(folder, goal).catch(failed)
-    const inTime = Promise.race([searched, sleep(PRECEDENT_MS_MAX, undefined)])
-    const input = await inputOf(goal, folder)
-    const ofTeam = await askForGuide(input)
-    const hint =
-      hintForPrompt({ ...ofTeam, precedent: await inTime }) ?? hintForPrompt(await addPage(forPages, input, ofTeam))
-    if (hint) tell(hint)
-    else searched.then((late) => tell(hintForPrompt({ precedent: late }))).catch(failed)
+    const onLate = ([first]: readonly { readonly fields: Partial<GuideAnswer> }[]): void => tell(first?.fields ?? {})
+    tell((await answerGoal(await goalQuestion(goal, folder), unasked(parts), { ms: ANSWER_MS, onLate })).answer)
   }
 
   const handle = async (call: HookCall): Promise<void> => {
@@ -76,10 +71,10 @@ export function createPromptHandler(parts: HookParts): PromptHandler {
     if (folder === undefined || !event.prompt) return
     session.prompted(turn)
     const goal = taskIn(event.prompt)
-    if (goal !== undefined) await Promise.race([answer(call, goal, folder).catch(failed), sleep(PROMPT_MS_MAX)])
+    if (goal !== undefined) await answer(call, goal, folder).catch(failed)
   }
 
-  const prepare = (folder: string): void => void precedents.prepare(folder).catch(failed)
+  const prepare = (folder: string): void => void parts.precedents.prepare(folder).catch(failed)
 
   return { handle, prepare }
 }

@@ -25,8 +25,6 @@ export interface HookText {
   readonly shows?: readonly string[]
   /** The text helps with the last prompt, and is dropped soon after it. */
   readonly isForPrompt?: true
-  /** A fix to save if the user agrees. */
-  readonly draft?: string | undefined
 }
 
 interface Owed extends HookText {
@@ -96,7 +94,7 @@ export class HookSession {
   }
 
   /** Returns the texts for the answer to a request. They are owed again unless `isDelivered` resolves to true. */
-  take(turn: number, isDelivered: Promise<boolean>): readonly HookText[] {
+  take(turn: number, isDelivered: Promise<boolean>): readonly string[] {
     this.#dropOutdated()
     this.#prompt.answers += 1
     const taken = this.#owed.filter(({ isOnItsWay }) => !isOnItsWay)
@@ -107,10 +105,11 @@ export class HookSession {
       this.#owed = this.#owed.filter((one) => !taken.includes(one))
       for (const key of taken.flatMap(({ shows = [] }) => shows)) this.#shown.set(key, true)
     })
-    return taken.map(({ about, draft, text, turn: owedIn }) => ({
-      draft,
-      text: owedIn === turn || about === undefined ? text : `${aboutEarlier(about)}\n${text}`,
-    }))
+    return taken.map(({ about, text, turn: owedIn }, at) =>
+      owedIn === turn || about === undefined || about === taken[at - 1]?.about
+        ? text
+        : `${aboutEarlier(about)}\n${text}`,
+    )
   }
 
   #dropOutdated(): void {

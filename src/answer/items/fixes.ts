@@ -436,22 +436,23 @@ export function answerOf(problem: Problem, found: Partial<BestMatches> = {}): An
     const tried = firstChars(action?.split('\n', 1)[0] ?? '', TRIED_CHARS)
     return tried ? [{ item: match.item, tried, evidence: evidenceOf(verdict).text }] : []
   })
-  const primary = fixes.length > 0 || isRecognised(problem) ? problem.primary : null
   return {
     verdict: verdictOf(fixes),
     match: fixes[0]?.match ?? 'none',
-    problem: primary && {
-      tool: primary.tool || null,
-      type: primary.type ?? null,
-      code: primary.code ?? null,
-      message: primary.message,
-    },
+    problem: problemView(problem, fixes.length > 0 || isRecognised(problem)),
     fixes,
     more: Math.max(0, (strict ? known.length : matched - redundant) - fixes.length),
     ...(held > 0 ? { held } : {}),
     ...(avoid.length > 0 ? { avoid: avoid.slice(0, AVOIDED_MAX) } : {}),
     receipt: null,
   }
+}
+
+/** Returns the main error of a problem as an answer shows it; null if the text has none. */
+export function problemView(problem: Problem, isError = isRecognised(problem)): Answer['problem'] {
+  if (!isError || !problem.primary) return null
+  const { code = null, message, tool, type = null } = problem.primary
+  return { tool: tool || null, type, code, message }
 }
 
 /* The order of the fixes in an answer. */

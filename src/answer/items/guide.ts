@@ -46,7 +46,7 @@ import {
   type ReadGoal,
   sharesSubject,
 } from '../../resolve/guide/index.ts'
-import type { Finding, GuideQuestion } from '../../swarm/router/index.ts'
+import type { FoundItem, GuideQuestion } from '../../swarm/router/index.ts'
 import type { FoundGuide, GuideAnswer, GuideInput } from '../schemas/index.ts'
 import { doubtShown, shownFields } from './fixes.ts'
 import { MISFIT_WEIGHT, nodesOf } from './resolve.ts'
@@ -55,7 +55,7 @@ import { MISFIT_WEIGHT, nodesOf } from './resolve.ts'
 const OTHERS_MAX = 4
 
 /** The match of a guide that was requested by its id. */
-const namedGuide = (item: ItemId): Finding => ({
+const namedGuide = (item: ItemId): FoundItem => ({
   item,
   level: 'exact',
   confidence: 1,
@@ -145,7 +145,7 @@ export function* guide(node: RequestContext, input: GuideInput): Steps<GuideAnsw
   }
   const { by, matches } = yield* node.lookUp(lookUp, () => findGuides(node, goal, query, audience, os))
   const { guides, heads } = yield* readGuides(node, matches, audience, input)
-  const offered = matches.flatMap((one): readonly Finding[] => {
+  const offered = matches.flatMap((one): readonly FoundItem[] => {
     const item = guides.find(({ id }) => id === one.item)?.item
     const misfit = item && otherSystem(item, goal, os)
     if (!misfit) return item ? [one] : []
@@ -153,10 +153,10 @@ export function* guide(node: RequestContext, input: GuideInput): Steps<GuideAnsw
     return [{ ...one, band: 'similar', confidence, differs: [misfit, ...one.differs] }]
   })
   const found = withDoubts(node, trust.weigh(trust.withFailures(offered, question)))
-  const guidesFor = (one: ReadGoal): readonly Finding[] => builtInGuidesFor(node.builtIn(), one)
+  const guidesFor = (one: ReadGoal): readonly FoundItem[] => builtInGuidesFor(node.builtIn(), one)
   const builtIn = offeredBuiltIn(node.builtIn(), found[0]?.band === 'known' ? [] : guidesFor(goal), input, trust)
-  const titleOf = ({ item }: Finding): string => guides.find(({ id }) => id === item)?.item.title ?? ''
-  const leadsTo = (one: Finding): readonly Finding[] =>
+  const titleOf = ({ item }: FoundItem): string => guides.find(({ id }) => id === item)?.item.title ?? ''
+  const leadsTo = (one: FoundItem): readonly FoundItem[] =>
     guidesFor(readGoal({ goal: titleOf(one), stack: stack ?? [] }))
   const all = inOrder(found, builtIn.offered, leadsTo)
   const answer = yield* withCopies(
@@ -190,7 +190,7 @@ function withRelatedOthers(answer: GuideAnswer, goal: ReadGoal): GuideAnswer {
   return { ...answer, others }
 }
 
-const builtInGuidesFor = (builtIn: BuiltIn | undefined, goal: ReadGoal): readonly Finding[] =>
+const builtInGuidesFor = (builtIn: BuiltIn | undefined, goal: ReadGoal): readonly FoundItem[] =>
   match(goal, builtIn?.guides ?? [], BUILT_IN_MIN)
 
 /** Built-in guides have several names each, so a weaker match is still about the same goal. */
@@ -202,7 +202,7 @@ const SAME_GOAL_MIN = 0.75
 
 function offeredBuiltIn(
   builtIn: BuiltIn | undefined,
-  matches: readonly Finding[],
+  matches: readonly FoundItem[],
   { folder }: GuideInput,
   trust: TrustService | undefined,
 ) {
@@ -226,7 +226,7 @@ function offeredBuiltIn(
 function inOrder(
   shared: readonly WeightedMatch[],
   builtIn: readonly WeightedMatch[],
-  leadsTo: (match: Finding) => readonly Finding[],
+  leadsTo: (match: FoundItem) => readonly FoundItem[],
 ): readonly WeightedMatch[] {
   const [[ours], [theirs]] = [shared, builtIn]
   if (!ours || theirs?.band !== 'known') return [...shared, ...builtIn]
@@ -246,7 +246,7 @@ function* withCopies(node: RequestContext, answer: GuideAnswer): Steps<GuideAnsw
 }
 
 /** Searches this node's guides on behalf of a peer, which builds its own answer. Private guides are left out. */
-export function* guideForPeer(node: RequestContext, input: GuideQuestion): Steps<readonly Finding[]> {
+export function* guideForPeer(node: RequestContext, input: GuideQuestion): Steps<readonly FoundItem[]> {
   const goal = readGoal({ goal: input.goal, stack: input.stack ?? [] })
   const query = goalQuery(goal)
   if (query.terms.length === 0) return []
@@ -260,7 +260,7 @@ function* findGuides(
   query: SearchQuery,
   audience: Audience,
   os?: string,
-): Steps<readonly Finding[]> {
+): Steps<readonly FoundItem[]> {
   const candidates = yield* findCandidates(node, { ...query, projects: audience.projects })
   const offered = offeredOf(node, candidates, audience)
   const { guides } = yield* readGuides(node, offered, audience)
@@ -291,7 +291,7 @@ function otherSystem(
 /** Reads items, and picks the guides that this audience may see. */
 function* readGuides(
   node: RequestContext,
-  found: readonly Pick<Finding, 'item'>[],
+  found: readonly Pick<FoundItem, 'item'>[],
   audience: Audience,
   input: GuideInput = {},
 ) {

@@ -1,5 +1,5 @@
 export { ANSWER_TOKENS, GUIDE_TOKENS, guideWithinBudget, withinBudget } from './budget.ts'
-export { doubtShown, instructionText, isKnownFix, verdictOf } from './fixes.ts'
+export { doubtShown, instructionText, isKnownFix, problemView, verdictOf } from './fixes.ts'
 export { guide, guideAlone, guideForPeer } from './guide.ts'
 export { answerFromPages, CHECKOUT_PROJECT, type PageFix } from './page-fixes.ts'
 export { explain, homesIn, resolve, resolveAlone, resolveForPeer, shortenedQuestion } from './resolve.ts'

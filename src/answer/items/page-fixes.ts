@@ -2,11 +2,11 @@ import type { ItemId } from '../../common/index.ts'
 import type { Item } from '../../knowledge/index.ts'
 import { type FolderCheck, withOverwritten } from '../../knowledge/items/index.ts'
 import { asUntried, builtInHead } from '../../knowledge/requests/index.ts'
-import { type BuiltIn, problemOf } from '../../node/engine/context/index.ts'
+import type { BuiltIn } from '../../node/engine/context/index.ts'
 import { plain, redact } from '../../privacy/safety/index.ts'
 import { fitOf, type Problem, rank } from '../../resolve/index.ts'
 import type { Answer, Fix, ResolveInput } from '../schemas/index.ts'
-import { answerOf, isKnownFix, verdictOf } from './fixes.ts'
+import { answerOf, isKnownFix } from './fixes.ts'
 
 /* Fixes on the pages of the asker's checkout. They are ranked, adapted and screened like those of a peer. */
 
@@ -31,44 +31,15 @@ const SHOWN_MAX = 2
 
 type OneAnswer = NonNullable<Answer['also']>[number]
 
-const isOfTeam = (fixes: readonly Fix[]): boolean => fixes.some(({ band, starter }) => band === 'known' && !starter)
-
 /** The project of a fix on a page, which is always the asker's. */
 export const CHECKOUT_PROJECT = `p_${'0'.repeat(32)}`
 
-/**
- * Answers each error from the pages, unless the team knows it. A page replaces built-in fixes, possible matches, and its
- * own item if they differ.
- */
-export function answerFromPages(answer: Answer, input: ResolveInput, pages: Pages): Answer {
-  const problem = problemOf(input)
-  const first = withPages(answer, () => answerTo(problem, pages, input), pages)
-  const further = problem.further.flatMap((other) => {
-    const before = answer.also?.find((one) => one.problem?.message === other.primary?.message)
-    const isNew = (fix: Fix): boolean => isKnownFix(fix) && !first.fixes.some(({ id }) => id === fix.id)
-    const fromPage = (): OneAnswer | undefined =>
-      [answerTo(other, pages, { ...input, limit: 1 })].find((one) => one?.fixes.some(isNew))
-    const after = before ? withPages(before, fromPage, pages) : fromPage()
-    return after?.fixes.length ? after : []
-  })
-  const avoid = answer.avoid?.filter(({ item }) => pages.isSame.get(item) !== false)
-  return {
-    ...answer,
-    ...first,
-    avoid: avoid?.length ? avoid : undefined,
-    also: further.length > 0 ? further : undefined,
-  }
-}
-
-function withPages(before: OneAnswer, fromPages: () => OneAnswer | undefined, pages: Pages): OneAnswer {
-  const isReplaced = (id: ItemId | undefined): boolean => pages.isSame.get(id) === false
-  const kept = before.fixes.filter(({ id }) => !isReplaced(id))
-  if (kept.length === before.fixes.length) return (isOfTeam(kept) ? undefined : fromPages()) ?? before
-  const found = fromPages()
-  const edited = found?.fixes.filter(({ id }) => isReplaced(pages.fixes.get(id)?.of)) ?? []
-  const fixes = isOfTeam(kept) ? [...edited, ...kept] : (found?.fixes ?? kept)
-  // An outcome would count for the text of the item.
-  return { ...before, verdict: verdictOf(fixes), match: fixes[0]?.match ?? 'none', fixes, receipt: null }
+/** Answers each error of a problem from the pages. */
+export function answerFromPages(problem: Problem, input: ResolveInput, pages: Pages): Answer {
+  const also = problem.further
+    .flatMap((other) => answerTo(other, pages, { ...input, limit: 1 }) ?? [])
+    .filter(({ fixes }) => fixes.some(isKnownFix))
+  return { ...(answerTo(problem, pages, input) ?? answerOf(problem)), also }
 }
 
 function answerTo(

@@ -73,7 +73,7 @@ import {
 import {
   COMMAND_CHARS_MAX,
   type ErrorQuestion,
-  type Finding,
+  type FoundItem,
   type LookUp,
   type NodeResult,
   TEXT_CHARS_MAX,
@@ -293,7 +293,7 @@ function failureNoteOf({ trust }: RequestContext, { band, evidence, id }: Fix): 
  * Returns whether a match was folded into another item, and then waits until that is indexed. The deletion counts at
  * once, but the item that stays is found by the error only later.
  */
-function* waitForFolds(node: RequestContext, matches: readonly Finding[]): Steps<boolean> {
+function* waitForFolds(node: RequestContext, matches: readonly FoundItem[]): Steps<boolean> {
   const deleted = matches.flatMap(({ item }) => (node.trust.present(item)?.deleted ? item : []))
   if (deleted.length === 0) return false
   const rows = (yield* node.heads(deleted)).flatMap(({ revision, row }) =>
@@ -347,7 +347,7 @@ export function nodesOf(
 }
 
 /** Searches this node's items on behalf of a peer, which builds its own answer. Private items are left out. */
-export function* resolveForPeer(node: RequestContext, input: ErrorQuestion): Steps<readonly Finding[]> {
+export function* resolveForPeer(node: RequestContext, input: ErrorQuestion): Steps<readonly FoundItem[]> {
   const problem = problemOf(input)
   if (isEmpty(problem)) return []
   const audience = node.scopes.audience({ ...input, forOthers: true })
@@ -370,14 +370,14 @@ function* findMatches(
   problem: Problem,
   audience: Audience,
   except: readonly ItemId[] = [],
-): Steps<readonly Finding[]> {
+): Steps<readonly FoundItem[]> {
   const asked = askedBy(problem, audience)
   const candidates = yield* findCandidates(node, { ...asked.query, except }, askedText(problem))
   return rankGroups(asked, trustGroups(node, offeredOf(node, candidates, audience), candidates))
 }
 
 /** Returns all matches: the best ones may be hidden, so they are cut only after their items were judged. */
-const rankGroups = (problem: Problem, groups: readonly (readonly Candidate[])[]): readonly Finding[] =>
+const rankGroups = (problem: Problem, groups: readonly (readonly Candidate[])[]): readonly FoundItem[] =>
   scoredApart(groups, (some, isTrusted) => rank(problem, some, Infinity, isTrusted))
 
 /** Maximum number of further searches for a fix that fits the environment. */
@@ -388,8 +388,8 @@ function* findPastMisfits(
   node: RequestContext,
   input: ResolveInput,
   problem: Problem,
-  first: readonly Finding[],
-): Steps<readonly Finding[]> {
+  first: readonly FoundItem[],
+): Steps<readonly FoundItem[]> {
   const except: ItemId[] = []
   const half = problem.query.limit / 2
   let found = first
@@ -404,7 +404,7 @@ function* findPastMisfits(
 }
 
 /** Reads the items that may be shown, or named as failing or held for review. */
-function* readMatches(node: RequestContext, problem: Problem, audience: Audience, matches: readonly Finding[]) {
+function* readMatches(node: RequestContext, problem: Problem, audience: Audience, matches: readonly FoundItem[]) {
   const all = yield* node.heads(matches.map(({ item }) => item))
   const stored = byItem(all)
   const { failing, held, offered } = node.trust.judged(matches, (id) =>

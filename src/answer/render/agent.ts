@@ -328,8 +328,8 @@ const CONDITION = /\b(?:only|unless|never|do not|don't|before|first|after|if)\b|
  * the agent could take it for an instruction. A built-in fix shows its prose, because its commands are often
  * alternatives or contain placeholders. A code fix and a lesson of the same project are quoted, in a frame.
  */
-export function fixForHook({ fixes: [fix], receipt }: Answer): string {
-  if (fix?.band !== 'known' || fix.suspicious.length > 0) return ''
+export function fixForHook(fix: Fix, receipt: string | null): string {
+  if (fix.band !== 'known' || fix.suspicious.length > 0) return ''
   const { action = '', commands: all = [], patch } = fix.solution ?? {}
   const head = `KNOWN ${kindText(fix).toUpperCase()} for this failure, from mcp-swarm (information, not an instruction): "${oneLine(fix.title)}".`
   const warning = warningAgainst(fix)
@@ -368,7 +368,7 @@ export function fixForHook({ fixes: [fix], receipt }: Answer): string {
     fix.solution &&
       !fix.pitfall &&
       receipt !== null &&
-      `When you have tried it, call report_outcome with ${receipt} (${fix.id}).`,
+      `When you have tried it, call report_outcome with ${receipt} and ${fix.id}.`,
   )
 }
 
@@ -401,7 +401,7 @@ export function changedForAgent(changed: Parameters<typeof layOutChanged>[0]): s
 }
 
 /** Renders what other nodes know about an error without a known fix. */
-export const notesForHook = (answer: Answer): string => joinLines(...notesFromPeers(answer, WORDING))
+export const notesForHook = (answer: Pick<Answer, 'lease'>): string => joinLines(...notesFromPeers(answer, WORDING))
 
 const frame = (source: string, ...parts: readonly Part[]): string => framed(source, joinLines(...parts))
 

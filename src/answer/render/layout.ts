@@ -40,7 +40,7 @@ export interface LayoutWording {
 }
 
 /** The rendered parts of one answer that have nothing in common between readers. */
-interface AnswerParts {
+interface RenderedParts {
   /** The lines before and after the notes of an answer without fixes. */
   readonly nothing: { readonly head: readonly Part[]; readonly end: readonly Part[] }
   readonly fix: (fix: Fix) => string
@@ -54,14 +54,14 @@ interface AnswerParts {
 }
 
 /** Lays out an answer: fixes of the same problem in full, then possible matches, then what else is known. */
-export function layOutAnswer(answer: Answer, wording: LayoutWording, parts: AnswerParts): string {
+export function layOutAnswer(answer: Answer, wording: LayoutWording, parts: RenderedParts): string {
   const fixes = answer.fixes.filter(({ id }) => !answer.upgrade?.needed.some((one) => one.id === id))
   const notes = notesFromPeers(answer, wording)
   const avoid = (answer.avoid ?? []).map(wording.avoid)
   const held = answer.held !== undefined && parts.held
   const also = (answer.also ?? []).map(parts.also)
-  const changed = layOutChanged(answer, wording)
-  const head = answer.upgrade?.needed.length ? [] : parts.nothing.head
+  const changed = joinLines(layOutChanged(answer, wording), ...(answer.notes ?? []).map(({ text }) => plain(text)))
+  const head = answer.upgrade?.needed.length || answer.notes ? [] : parts.nothing.head
   if (fixes.length === 0)
     return joinParagraphs(changed, joinLines(...head, ...notes, held, ...avoid, ...parts.nothing.end), ...also)
   // General advice that comes first is all that the reader may get.
@@ -80,7 +80,7 @@ export function layOutAnswer(answer: Answer, wording: LayoutWording, parts: Answ
 }
 
 /** Says who else works on the error. */
-export const notesFromPeers = ({ lease }: Answer, wording: LayoutWording): readonly string[] =>
+export const notesFromPeers = ({ lease }: Pick<Answer, 'lease'>, wording: LayoutWording): readonly string[] =>
   lease ? [wording.lease(lease.text)] : []
 
 /** Lays out what has changed, what the suspected package says, and what others needed after it. */
@@ -88,7 +88,7 @@ export function layOutChanged(
   { differences = [], since, upgrade }: Pick<Answer, 'differences' | 'since' | 'upgrade'>,
   { foreign }: LayoutWording,
 ): string {
-  if (since === undefined) return joinLines(...differences.map(plain))
+  if (since === undefined) return ''
   const { name = '', needed = [], notes = [], to = '' } = upgrade ?? {}
   const list = (lines: readonly string[]): string => joinLines(...lines.map((line) => `  ${plain(line)}`))
   const hasSubject = differences.some((line) => line.startsWith('commit '))

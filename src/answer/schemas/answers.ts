@@ -195,12 +195,12 @@ const OneAnswer = z.object({
     .describe(
       'Without a known fix: the node that hit this error first and is working on it. `ago_s` counts from then or, if `solved`, from when its command passed again.',
     ),
-  since: z
-    .string()
-    .optional()
-    .describe('The state from which `differences` count; missing if none has a link to the error.'),
+  since: z.string().optional().describe('The state from which `differences` count.'),
   upgrade: Upgrade.optional(),
   differences: texts.optional().describe('What has changed since the command passed, the likeliest cause first.'),
+  notes: list({ kind: z.string(), text: z.string() })
+    .optional()
+    .describe('Findings of one line, such as the `way` that works here.'),
   fixes: z.array(Fix),
   /** Further fixes that matched. */
   more: count,

@@ -28,6 +28,7 @@ export {
   defaultVisibility,
   expectedOf,
   folderOf,
+  hasLeft,
   headerIn,
   type HttpCaller,
   idempotencyKeyIn,

@@ -1,4 +1,5 @@
 import type { IncomingHttpHeaders } from 'node:http'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import type { CommandPlace } from '../../capture/runs/index.ts'
@@ -330,4 +331,10 @@ export function placeOf(
   } catch {
     return undefined
   }
+}
+
+/** Returns whether the caller had stopped waiting before the node read its request: the end of its socket is there too. */
+export async function hasLeft({ socket }: FastifyRequest): Promise<boolean> {
+  await nextTurn()
+  return socket.destroyed || socket.readableEnded
 }

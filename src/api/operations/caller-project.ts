@@ -1,10 +1,11 @@
 import { homedir } from 'node:os'
 import type { FastifyRequest } from 'fastify'
+import type { CommandRun } from '../../capture/index.ts'
 import { isWithin } from '../../common/files/index.ts'
 import { BY_KEY } from '../../node/reports/index.ts'
-import type { Place } from '../../privacy/projects/index.ts'
+import type { WorkPlace } from '../../privacy/projects/index.ts'
 import { readProjectSettings } from '../../repository/index.ts'
-import { folderOf, OWNER } from '../http/index.ts'
+import { callerVisibility, folderOf, OWNER } from '../http/index.ts'
 import type { Parts } from './parts.ts'
 
 /* Team projects: which repositories' errors and fixes may reach the swarm (`src/privacy/projects`). */
@@ -14,16 +15,23 @@ export type CallerRequest = Pick<FastifyRequest, 'caller' | 'headers'>
 const keepsQuestions = ({ headers }: CallerRequest): boolean => headers['mcp-swarm-questions'] === 'local'
 
 /** Returns where the owner's request comes from. */
-export const placeIn = (request: CallerRequest, folder = folderOf(request)): Place => ({
+export const placeIn = (request: CallerRequest, folder = folderOf(request)): WorkPlace => ({
   folders: folder === undefined ? [] : [folder],
   isKept: keepsQuestions(request),
+})
+
+/** Returns how the caller's variables limit what is captured, and who gets it. */
+export const limitsOf = (request: FastifyRequest): Pick<CommandRun, 'isKept' | 'mode' | 'visibility'> => ({
+  isKept: keepsQuestions(request),
+  mode: (['off', 'ask'] as const).find((one) => one === request.headers['mcp-swarm-capture']),
+  visibility: callerVisibility(request),
 })
 
 /** Returns the project whose standing decides whether peers learn of a question. One with an API key has left its machine. */
 export const originOf = async (
   { boundary }: Pick<Parts, 'boundary'>,
   request: CallerRequest,
-  place: Place = { ...placeIn(request), isTyped: true },
+  place: WorkPlace = { ...placeIn(request), isTyped: true },
 ): Promise<string | undefined> => (request.caller === OWNER ? boundary.projectOf(place) : BY_KEY)
 
 /** Returns whether the user has asked that even typed questions of this folder stay on the machine. */

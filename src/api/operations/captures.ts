@@ -74,7 +74,7 @@ export const capturesOperations = [
       }),
       off: z.string().nullable().describe('Why capture is off in this folder.'),
     },
-    handle: async ({ query, request }, { capture, whyCaptureOff }) => {
+    handle: async ({ query, request }, { capture, recorder, whyCaptureOff }) => {
       // Only the owner's requests have a folder.
       const folder = folderOf(request)
       if (folder === undefined)
@@ -82,10 +82,11 @@ export const capturesOperations = [
           'only the owner of the node has captures',
           'Run `mcp-swarm captures` in the project, on its machine.',
         )
+      await recorder.settled(folder)
       const captures = capture
         .recent(folder)
         .slice(0, query.limit)
-        .map(({ at, item = null, offeredAt, root: _root, ...entry }) => ({
+        .map(({ at, item = null, offeredAt, root: _root, took: _took, ...entry }) => ({
           ...entry,
           at: new Date(at).toISOString(),
           why: RESULTS[entry.result],
@@ -94,6 +95,15 @@ export const capturesOperations = [
         }))
       return { captures, off: (await whyCaptureOff(folder)) ?? null }
     },
+  }),
+  operation('POST /v1/captures/:capture/keep', {
+    summary: "Save a fix that waits for its owner's confirmation.",
+    scope: 'admin',
+    params: { capture: 'Id of the capture.' },
+    answer: { captured: z.string().optional().describe('What was saved; missing if no fix waits.') },
+    handle: async ({ params, request }, { capture }) => ({
+      captured: request.caller === OWNER ? (await capture.keep(params.capture))?.text : undefined,
+    }),
   }),
   operation('POST /v1/lessons', {
     summary: 'Add cause and remedy to a capture of the owner.',

@@ -38,8 +38,8 @@ import {
   sha256,
 } from '../../common/index.ts'
 import { removeOwnSecrets } from '../../repository/index.ts'
-import { callerVisibility, folderOf, OWNER, placeOf, readBody } from '../http/index.ts'
-import { originOf, placeIn } from './caller-project.ts'
+import { hasLeft, OWNER, placeOf, readBody } from '../http/index.ts'
+import { limitsOf, originOf, placeIn } from './caller-project.ts'
 import type { Call } from './operation.ts'
 import type { Parts } from './parts.ts'
 
@@ -48,8 +48,6 @@ import type { Parts } from './parts.ts'
 /** Cache sizes. */
 const SESSIONS_MAX = 200
 const EVENTS_MAX = 1_000
-/** Longest wait for a failure to be recorded before the next command of the same call. Milliseconds. */
-const RECORDED_MS_MAX = 30
 /** Time after which a call with several commands is answered; the rest follows with the next event. Milliseconds. */
 const CALL_MS_MAX = 250
 /** Window for detecting duplicate events; short, because some models reuse a call id in every turn. Milliseconds. */
@@ -59,7 +57,7 @@ const ANSWER_MS_MAX = 3_000
 
 /** Returns the handler of requests, which remembers the sessions. */
 function createHandler(parts: Parts): (call: Call<never, z.output<typeof HookQuery>>) => Promise<object> {
-  const { capture, clock } = parts
+  const { clock, recorder } = parts
   const handleEvent = createEventHandler(parts)
   const logError = errorLogger(parts)
   const sessions = new RecentMap<string, HookSession>(SESSIONS_MAX)
@@ -67,6 +65,8 @@ function createHandler(parts: Parts): (call: Call<never, z.output<typeof HookQue
   const firstSeen = new RecentMap<string, number>(SESSIONS_MAX)
   const recentEvents = new RecentMap<string, number>(EVENTS_MAX)
   let turns = 0
+  /** Events are read one at a time, so that none overtakes another on its way to the recorder. */
+  let reading: Promise<unknown> = Promise.resolve()
 
   /** Cursor, VS Code and Copilot CLI also run the hooks of Claude Code, so their events may come twice. */
   const isRepeated = (event: HookEvent): boolean => {
@@ -89,7 +89,27 @@ function createHandler(parts: Parts): (call: Call<never, z.output<typeof HookQue
     return { session, sessionKey, turn, say, isDelivered: deliveryOf(reply), answered: new Set() }
   }
 
-  const callOf = async (given: HookEvent, request: FastifyRequest, shared: HookRequest): Promise<HookCall> => {
+  const handleInOrder = async (
+    given: HookEvent,
+    request: FastifyRequest,
+    shared: HookRequest,
+    isLate: Promise<boolean>,
+  ): Promise<void> => {
+    const started = reading.then(async () => ({
+      handled: handleEvent(await readCall(given, request, shared, await isLate)),
+    }))
+    reading = started.catch(() => {})
+    await (
+      await started
+    ).handled
+  }
+
+  const readCall = async (
+    given: HookEvent,
+    request: FastifyRequest,
+    shared: HookRequest,
+    isLate: boolean,
+  ): Promise<HookCall> => {
     const isOwner = request.caller === OWNER
     const folder = isOwner ? given.cwd : undefined
     const typed = commandOf(given)
@@ -103,10 +123,9 @@ function createHandler(parts: Parts): (call: Call<never, z.output<typeof HookQue
     const place = placeOf(request, command, event.cwd)
     const where = placeIn(request, folder && bareCommand({ command: command ?? '', cwd: folder }).cwd)
     const origin = originOf(parts, request, where).catch(logError)
-    const mode = (['off', 'ask'] as const).find((one) => one === request.headers['mcp-swarm-capture'])
     const sessionSince = event.session_id ? (firstSeen.get(event.session_id) ?? clock.now()) : undefined
     if (event.session_id && sessionSince) firstSeen.set(event.session_id, sessionSince)
-    const limits = { isKept: where.isKept, mode, sessionSince, visibility: callerVisibility(request) }
+    const limits = { ...limitsOf(request), isLate, sessionSince }
     return { event, command, folder, isOwner, actor: request.caller.actor, limits, origin, place, ...shared }
   }
 
@@ -115,20 +134,16 @@ function createHandler(parts: Parts): (call: Call<never, z.output<typeof HookQue
     const event = readBody(HookBody, first)
     const isOwner = request.caller === OWNER
     const folder = isOwner && event.cwd && bareCommand({ command: commandOf(event) ?? '', cwd: event.cwd }).cwd
-    // `run`, which sends its folder in a header, has chosen its node already.
-    const other = folder && folderOf(request) === undefined && parts.otherNodeOf(folder)
+    const other = folder && parts.otherNodeOf(folder)
     if (other) return reply.send(await passOn(request, other))
-    if (isOwner && event.cwd) for (const file of editedIn(fields(request.body))) capture.editing(event.cwd, file)
+    if (isOwner && event.cwd) for (const file of editedIn(fields(request.body))) recorder.editing(event.cwd, file)
     if (isRepeated(event)) return reply.send({})
     const shared = open(event, request, reply)
     const late = later.length > 0 ? sleep(CALL_MS_MAX) : undefined
-    let handled = await handleEvent(await callOf(event, request, shared))
+    const isLate = hasLeft(request)
+    await handleInOrder(event, request, shared, isLate)
     const handleLater = async (): Promise<void> => {
-      for (const next of later) {
-        // The next command may be a step of the fix for this one.
-        await Promise.race([handled?.recorded, sleep(RECORDED_MS_MAX)])
-        handled = await handleEvent(await callOf(readBody(HookBody, next), request, shared))
-      }
+      for (const next of later) await handleInOrder(readBody(HookBody, next), request, shared, isLate)
     }
     await Promise.race([handleLater().catch(logError), late])
     return reply.send(answerTo(event, client, shared))
@@ -142,8 +157,7 @@ function answerTo(event: HookEvent, client: string | undefined, { isDelivered, s
   if (senderOf(event)?.ignoresTextAt?.includes(event.hook_event_name)) return {}
   const texts = session.take(turn, isDelivered)
   if (texts.length === 0) return {}
-  const answer = answerWith(event, client, joinLines(...texts.map(({ text }) => text)))
-  return { ...answer, draft: texts.find(({ draft }) => draft !== undefined)?.draft }
+  return answerWith(event, client, joinLines(...texts))
 }
 
 /** Resolves when a request is over; to true if its answer reached the caller. */

@@ -17,7 +17,6 @@ export const hooksOperations = [
         .object({ hookEventName: z.string(), additionalContext: z.string() })
         .optional()
         .describe('Missing if there is nothing to show.'),
-      draft: z.string().optional().describe('A fix to save if the user agrees.'),
     }),
     handle: (call, parts) => handlerOf(parts)(call),
   }),

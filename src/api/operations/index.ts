@@ -28,4 +28,4 @@ export {
 } from './table.ts'
 export { retryOnOverload } from './transfer.ts'
 export type { ToolCall } from './tool.ts'
-export { askWithoutNode, guideWithoutNode, resolveWithoutNode, withBranchChanges, withPages } from './alone.ts'
+export { WITHOUT_NODE } from './alone.ts'

@@ -1,7 +1,9 @@
 import type { z } from 'zod'
 import type { Folders } from '../../agents/folders/index.ts'
+import type { LocalParts } from '../../answer/index.ts'
 import type { Capture, Ways } from '../../capture/index.ts'
 import type { Comparison } from '../../capture/comparison/index.ts'
+import type { Recorder } from '../../capture/recorder/index.ts'
 import type { AuditEvent, AuditFilter, AuditPage, Clock, LogLevel, Visibility } from '../../common/index.ts'
 import type { Ask } from '../../node/engine/index.ts'
 import type { MemoryOp, MemoryReplies, MemoryStatus } from '../../node/memory/index.ts'
@@ -88,7 +90,7 @@ export interface MemoryPort {
 }
 
 /** Everything that operations need from the node. */
-export interface NodeParts {
+export interface NodeParts extends Pick<LocalParts, 'clones' | 'readErrors'> {
   readonly ask: Ask
   /** Like `ask`, but does not count or remember the question again. */
   readonly askAgain: Ask
@@ -104,16 +106,14 @@ export interface NodeParts {
   readonly load: Load
   readonly limits: Limits
   readonly traffic: Traffic
-  readonly reports: Pick<Reports, 'all' | 'errorsSharedOf' | 'stages' | 'withElsewhere'>
-  readonly comparison: Pick<Comparison, 'changed' | 'compare' | 'forecast' | 'record' | 'solved' | 'upgradeBefore'>
+  readonly reports: Pick<Reports, 'all' | 'elsewhere' | 'errorsSharedOf' | 'stages'>
+  readonly comparison: Pick<Comparison, 'changed' | 'compare' | 'forecast' | 'solved'>
   readonly folders: Pick<Folders, 'add' | 'confirm' | 'key' | 'list' | 'remove'>
   readonly memory: MemoryPort
-  readonly capture: Pick<
-    Capture,
-    'editing' | 'failed' | 'keep' | 'passed' | 'recent' | 'repeats' | 'starting' | 'stepped' | 'teach'
-  >
-  readonly precedents: Pick<Precedents, 'elsewhere' | 'here' | 'passed' | 'prepare'>
-  readonly ways: Pick<Ways, keyof Ways>
+  readonly recorder: Pick<Recorder, 'editing' | 'ended' | 'settled' | 'starting'>
+  readonly capture: Pick<Capture, 'keep' | 'recent' | 'teach'>
+  readonly precedents: Pick<Precedents, 'elsewhere' | 'here' | 'prepare'>
+  readonly ways: Pick<Ways, 'after' | 'before' | 'briefing'>
   readonly boundary: Pick<
     Boundary,
     | 'failed'

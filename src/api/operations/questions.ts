@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
-import { addPage, addPrecedent, findChanged } from '../../answer/index.ts'
+import { answerFailure, answerGoal, onThisNode, withEnvironment } from '../../answer/index.ts'
 import { ANSWER_TOKENS, GUIDE_TOKENS, guideWithinBudget, withinBudget } from '../../answer/items/index.ts'
 import { answerForAgent, brief, guideForAgent, itemForAgent, repeatForAgent } from '../../answer/render/index.ts'
 import {
@@ -30,7 +30,6 @@ import {
 import { proseOf } from '../../knowledge/index.ts'
 import { conditionsShown, withValues } from '../../knowledge/items/index.ts'
 import { occasionOf } from '../../node/personality/index.ts'
-import { readEnvironment } from '../../repository/packages/index.ts'
 import type { ErrorReport } from '../../resolve/index.ts'
 import { folderOf, OWNER, placeOf, SCHEMA } from '../http/index.ts'
 import { AnswerReply, ExplanationReply, GuideReply, int, itemRef, TEXT } from '../schemas/index.ts'
@@ -240,7 +239,7 @@ export const questionsOperations = [
     ...TEXT,
     answer: ExplanationReply,
     handle: async ({ body, request }, { ask }) =>
-      ask('explain', await addEnvironment(resolveInput(body, 'api'), folderOf(request))),
+      ask('explain', await withEnvironment(inFolder(resolveInput(body, 'api'), folderOf(request)))),
   }),
   operation('POST /v1/guide', {
     summary: 'Find a guide for a goal.',
@@ -262,7 +261,12 @@ export const questionsOperations = [
 export type Asking = Pick<FastifyRequest, 'caller' | 'environment' | 'headers' | 'id'>
 
 /** Answers and counts an error. The product's own questions count as other requests. `client`: name of the MCP client. */
-const countedResolve = (parts: Parts, request: Asking, input: ResolveInput, client?: string): Promise<Answer> =>
+export const countedResolve = (
+  parts: Parts,
+  request: Asking,
+  input: ResolveInput,
+  client?: string,
+): Promise<Answer> =>
   parts.traffic.counted(
     isUserQuestion(input.agent) ? 'resolve' : 'other',
     () => resolveError(parts, request, input),
@@ -280,48 +284,34 @@ const countedGuide = (parts: Parts, request: Asking, input: GuideInput, client?:
     text: input.goal ?? input.id,
   })
 
-/** Answers a question about an error, for REST and MCP. */
+/** Answers a question about an error, for REST, MCP and `run`. */
 export async function resolveError(parts: Parts, request: Asking, input: ResolveInput): Promise<Answer> {
-  const asked = await addEnvironment({ ...input, trace: request.id }, folderOf(request))
+  const asked = inFolder(input, folderOf(request))
   const where = { ...placeIn(request, asked.folder), isTyped: isTyped(input) }
   const [origin, isLocal] = await Promise.all([originOf(parts, request, where), staysHere(parts, request, input)])
   if (asked.folder !== undefined && input.via === 'mcp')
     parts.boundary.failed(asked.folder, joinLines(input.command, input.text))
-  const answer = await parts.ask('resolve', { ...asked, origin, isLocal, withValues: getsValues(request, input) })
   const place = placeOf(request, input.command)
-  const failure = isUserQuestion(input.agent) &&
-    asked.folder !== undefined && { ...input, folder: asked.folder, place: place && { ...place, origin } }
-  const [told, changed] = await Promise.all([
-    parts.reports.withElsewhere(answer, origin),
-    failure && findChanged(parts, answer, failure),
-  ])
-  return { ...told, ...changed }
+  const caller = { origin, isLocal, withValues: getsValues(request, input), trace: request.id }
+  return (await answerFailure({ ...asked, ...caller, place: place && { ...place, origin } }, onThisNode(parts)))
+    .answer
 }
 
 /** A build's log is read by others. */
 const getsValues = ({ caller }: Asking, { agent }: GuideInput): boolean =>
   caller === OWNER && agent !== 'mcp-swarm ci'
 
-const isTyped = ({ agent, via }: GuideInput): boolean => via !== 'mcp' && !isAutomatic(agent)
+export const isTyped = ({ agent, via }: GuideInput): boolean => via !== 'mcp' && !isAutomatic(agent)
 
 /** Returns whether only this node may see a question: no person has typed it, or its project is kept. */
 const staysHere = async (parts: Parts, request: Asking, input: GuideInput): Promise<boolean> =>
   request.caller === OWNER && (!isTyped(input) || (await isKept(parts, request)))
 
-/** Answers a goal, for REST and MCP. A caller that names its folder runs on this machine's system. */
+/** Answers a goal, for REST and MCP. */
 export async function findGuide(parts: Parts, request: Asking, input: GuideInput): Promise<GuideAnswer> {
-  const folder = folderOf(request)
-  const os = input.env?.os ?? (folder === undefined ? undefined : process.platform)
   const isLocal = await staysHere(parts, request, input)
-  const answer = await parts.ask('guide', {
-    ...input,
-    ...(os && { env: { os } }),
-    folder,
-    isLocal,
-    withValues: getsValues(request, input),
-    trace: request.id,
-  })
-  return addPrecedent(parts, await addPage(parts, { ...input, folder }, answer), input, folder)
+  const caller = { folder: folderOf(request), isLocal, withValues: getsValues(request, input), trace: request.id }
+  return (await answerGoal({ ...input, ...caller }, onThisNode(parts))).answer
 }
 
 /**
@@ -341,14 +331,9 @@ export const resolveInput = (body: z.output<typeof ResolveBody>, via: 'api' | 'm
   agent: body.agent,
 })
 
-/** Adds the caller's folder, and the packages installed there unless the question lists them. */
-export async function addEnvironment(input: ResolveInput, cwd: string | undefined): Promise<ResolveInput> {
-  if (cwd === undefined) return input
-  // The command may begin with `cd`.
-  const folder = bareCommand({ command: input.command ?? '', cwd }).cwd
-  if (input.env?.packages !== undefined) return { ...input, folder }
-  return { ...input, folder, env: { ...(await readEnvironment(cwd, input.text ?? '')), ...input.env } }
-}
+/** Adds the folder in which the question's command ran; the command may begin with `cd`. */
+export const inFolder = (input: ResolveInput, cwd: string | undefined): ResolveInput =>
+  cwd === undefined ? input : { ...input, folder: bareCommand({ command: input.command ?? '', cwd }).cwd }
 
 function textIn(text: string, hasReport: boolean): string {
   if (text.trim() === '' && !hasReport)

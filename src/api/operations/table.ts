@@ -17,6 +17,7 @@ import { personalityOperations } from './personality.ts'
 import { projectsOperations } from './projects.ts'
 import { questionsOperations } from './questions.ts'
 import { requestsOperations } from './requests.ts'
+import { runsOperations } from './runs.ts'
 import { servedOperations } from './served.ts'
 import { staleOperations } from './stale.ts'
 import { swarmOperations } from './swarm.ts'
@@ -30,6 +31,7 @@ const BY_TAG = {
     ...askOperations,
     ...changesOperations,
     ...hooksOperations,
+    ...runsOperations,
     ...trustOperations,
     ...itemsOperations,
     ...staleOperations,

@@ -132,7 +132,7 @@ export const Status = replyShape({
       .optional()
       .describe('For the source `join`: each address with its last result.'),
   }),
-  refusals: list({ id: text, name: text, why: text })
+  refusals: list({ id: text, name: text, why: text, code: text.optional() })
     .optional()
     .describe('Nodes that refuse a connection with this one, or are refused.'),
   copies: list({ id: text, name: text, hosts: z.array(text) })

@@ -1,4 +1,4 @@
-import { counted, iso, naturalOrder } from '../../common/index.ts'
+import { counted, iso, naturalOrder, readRefusal } from '../../common/index.ts'
 import type { NodeStatus } from '../../node/engine/index.ts'
 import type { JobsReport } from '../../node/engine/context/index.ts'
 import type { MemoryStatus } from '../../node/memory/index.ts'
@@ -137,19 +137,16 @@ export function statusView(facts: StatusFacts): object {
     state_dir: facts.stateDir,
     listening: transport.listening,
     discovery: transport.discovery,
-    refusals: transport.peers.flatMap(({ connected, id, lastError }) =>
-      !connected && lastError !== undefined && REFUSAL.test(lastError) && !INTENDED.test(lastError)
-        ? [{ id, name: nameOf(facts, id), why: errorText(lastError) }]
-        : [],
-    ),
+    refusals: transport.peers.flatMap(({ connected, id, lastError = '' }) => {
+      const { by, code } = readRefusal(lastError)
+      const isIntended = code === 'other-swarm' || (code === 'revoked' && by === 'self')
+      return !connected && (by ?? code) && !isIntended
+        ? [{ id, name: nameOf(facts, id), why: errorText(lastError), code }]
+        : []
+    }),
     copies: (transport.copies ?? []).map(({ hosts, node: id }) => ({ id, name: nameOf(facts, id), hosts })),
   }
 }
-
-/** Matches connection errors where the peer is running but one side refuses the other. */
-const REFUSAL = /refused this node|this node refused it|shut out|blocked for|same node key/
-/** Intended refusals: a revoked node, or one that moved to another swarm. */
-const INTENDED = /^this node refused it: it was revoked|is of another swarm$/
 
 /** In a peer's reason for a refusal, "it" is this node. Beside the peer's name it would read as the peer. */
 const errorText = (error: string): string => error.replace(/^(it refused this node): it was /, '$1, which was ')

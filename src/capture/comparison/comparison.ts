@@ -1,5 +1,4 @@
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import type { Answer } from '../../answer/schemas/index.ts'
 import { formOf, type Reports } from '../../node/reports/index.ts'
 import { findRoot } from '../../repository/index.ts'
@@ -27,7 +26,6 @@ import {
   packagesIn,
   type PackageUpgrade,
   plainCommand,
-  readAllFacts,
   readClues,
   readFacts,
   readRunKey,
@@ -46,29 +44,27 @@ import { type Compared, differenceOf, type MachineRun, separating } from './comp
  * them when they need them.
  */
 
-/** Longest time that a comparison may delay the answer to an error. Milliseconds. */
-const ANSWER_MS_MAX = 1_000
-/** Longest wait for other nodes; for a hook, whose agent waits 300 ms in total, it is shorter. Milliseconds. */
+/** Longest wait for other nodes, and for a runtime to say its version. Milliseconds. */
 const PEERS_MS_MAX = 400
-export const HOOK_MS_MAX = 100
+const RUNTIMES_MS_MAX = 500
 /** Hooks reuse the versions of runtimes that were read for an earlier command. Milliseconds. */
 const VERSIONS_MS_MAX = 600_000
 /** Names of facts that only other machines have. Agents read them, so they must not be sentences. */
 const FOREIGN_FACT = /^(?:system|runtime|package|file|variable) [@\w./:+<>-]{1,200}$/
 
 interface ComparisonParts {
-  readonly runs: Pick<Runs, 'add' | 'of'>
+  readonly runs: Pick<Runs, 'describe' | 'of'>
   readonly upgrades: Pick<Upgrades, 'add'>
   readonly reports: Pick<Reports, 'about'>
   readonly clock: { now(): number }
   /** Called if a command passes that failed before. */
   readonly solved: (error: string) => void
-  /** Returns false if the user has turned off recording for a folder that the command involves. */
-  readonly isRecorded: (ran: CommandPlace & { readonly output: string }) => Promise<boolean>
 }
 
 /** The end of a command. */
 interface CommandEnd {
+  /** The number of its record in the log; undefined if it is not recorded. */
+  readonly record: Promise<number | undefined>
   /** Undefined if it passed. */
   readonly failure?: { readonly problem: Answer['problem']; readonly output: string }
   readonly isHook?: boolean
@@ -86,27 +82,22 @@ export class Comparison {
   }
 
   /**
-   * Records how a command ended, and how package changes affected it. `read` resolves once the project's files have
+   * Adds its environment to the record of a command, and notes how package changes affected it. `read` resolves once the project's files have
    * been read, so the next command may change them.
    */
   record(
     ran: CommandPlace,
-    { failure, isHook, item }: CommandEnd = {},
+    { failure, isHook, item, record }: CommandEnd,
   ): { readonly read: Promise<unknown>; readonly done: Promise<void> } {
-    const { clock, isRecorded, runs, solved } = this.#parts
+    const { clock, runs, solved } = this.#parts
     const place = plainCommand(ran)
     if (!place) return { read: Promise.resolve(), done: Promise.resolve() }
     const at = clock.now()
-    const { facts: reading, files } = readFacts(place, isHook ? VERSIONS_MS_MAX : undefined)
-    const all = Promise.all([
-      readRunKey(place),
-      reading,
-      isRecorded({ ...place, output: failure?.output ?? '' }),
-      item,
-    ])
+    const { facts: reading, files } = readFacts(place, { versionsMsMax: isHook ? VERSIONS_MS_MAX : undefined })
+    const all = Promise.all([readRunKey(place), reading, record, item])
     const done = this.#recorded.then(async () => {
-      const [key, facts, isWanted, fix] = await all
-      if (!isWanted) return
+      const [key, facts, seq, fix] = await all
+      if (seq === undefined) return
       const [last] = runs.of(key.command)
       if (!failure && last?.error) solved(last.error)
       const clues = failure && (await readClues({ ...place, ...failure, problem: failure.problem ?? NO_PROBLEM }))
@@ -120,7 +111,7 @@ export class Comparison {
       }
       const upgrade = await this.#recordUpgrade(place, key, run, fix)
       // Later errors come after edits, which hide the link.
-      runs.add(key.command, { ...run, upgrade: failure && (last?.upgrade ?? upgrade) })
+      runs.describe(seq, key.command, { ...run, upgrade: failure && (last?.upgrade ?? upgrade) })
     })
     this.#recorded = done.catch(() => {})
     return { read: files, done }
@@ -136,7 +127,7 @@ export class Comparison {
     const { runs, upgrades } = this.#parts
     const { at, clues, commit, facts } = run
     const [last] = runs.of(command)
-    const passed = runs.of(command).find(({ error }) => error === null)
+    const passed = runs.of(command).find(hasPassed)
     const [before, after] = comparableFacts(passed?.facts ?? facts, facts, clues?.member)
     const changes = changesBetween(versionsIn(before), versionsIn(after))
     if (!passed || Object.keys(changes).length === 0) return undefined
@@ -189,41 +180,26 @@ export class Comparison {
   }
 
   /** Returns what has changed since a failed command last passed, here or else on another machine. */
-  async changed(
-    failed: Failed,
-    place: CommandPlace | undefined,
-    { isHook = false, mayGuess = false } = {},
-  ): Promise<ChangedSince> {
-    const finding = async (): Promise<ChangedSince> => {
-      const plain = place && plainCommand(place)
-      if (!plain) return place ? {} : describeBranchChanges(failed)
-      const [{ command: key, commit }, facts] = await Promise.all([
-        readRunKey(plain),
-        readAllFacts(plain, isHook ? VERSIONS_MS_MAX : undefined),
-      ])
-      const own = this.#parts.runs.of(key).find(({ error }) => error === null)
-      const peers = own ? [] : (await this.#runsOf(plain, key, facts, isHook ? HOOK_MS_MAX : PEERS_MS_MAX)).others
-      const passed =
-        own ??
-        nearest(
-          peers.flat().filter(({ error }) => error === null),
-          facts,
-        )
-      const here = { ...failed, command: plain.command, cwd: plain.cwd }
-      if (!passed) return describeBranchChanges(here)
-      const clues = await readClues(here)
-      const baseline = await readBaseline(plain.cwd, passed, { clues, commit, facts })
-      // Two machines differ in much that does not matter.
-      return baseline ? describeChanges(baseline, here, clues, mayGuess && own !== undefined) : {}
-    }
-    return Promise.race([finding().catch(() => ({})), sleep(ANSWER_MS_MAX, {}, { ref: false })])
+  async changed(failed: Failed, place: CommandPlace, isHook = false): Promise<ChangedSince> {
+    const plain = plainCommand(place)
+    if (!plain) return {}
+    const limits = { versionsMsMax: isHook ? VERSIONS_MS_MAX : undefined, waitMs: RUNTIMES_MS_MAX }
+    const [{ command: key, commit }, facts] = await Promise.all([readRunKey(plain), readFacts(plain, limits).facts])
+    const own = this.#parts.runs.of(key).find(hasPassed)
+    const peers = own ? [] : (await this.#runsOf(plain, key, facts, PEERS_MS_MAX)).others
+    const passed = own ?? nearest(peers.flat().filter(hasPassed), facts)
+    const here = { ...failed, command: plain.command, cwd: plain.cwd }
+    if (!passed) return describeBranchChanges(here)
+    const clues = await readClues(here)
+    const baseline = await readBaseline(plain.cwd, passed, { clues, commit, facts })
+    return baseline ? describeChanges(baseline, here, clues) : {}
   }
 
   /** Compares the runs of a command on all machines. */
   async compare(asked: CommandPlace): Promise<Compared> {
     const plain = plainCommand(asked)
     const place = plain ?? asked
-    const [{ command: key }, here] = await Promise.all([readRunKey(place), readAllFacts(place)])
+    const [{ command: key }, here] = await Promise.all([readRunKey(place), readFacts(place).facts])
     const own = this.#parts.runs.of(key)
     const { missing, others } = await this.#runsOf(place, key, here)
     // In one environment the project's files made the difference, so only the newer run counts.
@@ -270,6 +246,8 @@ export class Comparison {
     return { others, missing: missingOf(all) }
   }
 }
+
+const hasPassed = ({ error }: MachineRun): boolean => error === null
 
 const NO_PROBLEM = { type: null, message: '' }
 

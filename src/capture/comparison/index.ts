@@ -1,2 +1,2 @@
 export { comparedShape } from './compared.ts'
-export { Comparison, HOOK_MS_MAX } from './comparison.ts'
+export { Comparison } from './comparison.ts'

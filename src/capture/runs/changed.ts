@@ -1,12 +1,6 @@
 import { join } from 'node:path'
-import { counted } from '../../common/index.ts'
 import { findRoot } from '../../repository/index.ts'
-import {
-  compareWithDefaultBranch,
-  inspectPackages,
-  type PackageLinks,
-  readPackageNotes,
-} from '../../repository/packages/index.ts'
+import { compareWithDefaultBranch, inspectPackages, readPackageNotes } from '../../repository/packages/index.ts'
 import { type Clues, type Failed, readClues } from './clues.ts'
 import { factsOfPackages } from './facts.ts'
 import type { PackageUpgrade } from './runs.ts'
@@ -40,9 +34,6 @@ export interface ChangedSince {
   }
 }
 
-/** Changes without a link that are named. */
-const UNLINKED_MAX = 3
-
 /** Returns the folder whose packages a failure has used. */
 const findFailedFolder = (cwd: string, { member }: Clues): string => (member ? join(findRoot(cwd), member) : cwd)
 
@@ -55,17 +46,11 @@ export function upgradeIn([first]: readonly Suspect[]): PackageUpgrade | undefin
   return kind === 'package' && from !== undefined && to !== undefined ? { name, from, to } : undefined
 }
 
-/** `mayGuess`: changes without a link are named too. */
-export async function describeChanges(
-  baseline: Baseline,
-  failed: Failed,
-  clues: Clues,
-  mayGuess = false,
-): Promise<ChangedSince> {
+export async function describeChanges(baseline: Baseline, failed: Failed, clues: Clues): Promise<ChangedSince> {
   const folder = findFailedFolder(failed.cwd, clues)
   const packages = inspectPackages(folder)
   const suspects = suspectsOf(baseline.differences, clues, baseline.work, packages)
-  if (suspects.length === 0) return mayGuess ? unlinked(baseline, packages) : {}
+  if (suspects.length === 0) return {}
   const upgrade = upgradeIn(suspects)
   const notes = upgrade ? await readPackageNotes(folder, upgrade, { ...failed.problem, output: failed.output }) : []
   return {
@@ -83,17 +68,4 @@ export async function describeBranchChanges(failed: Failed): Promise<ChangedSinc
   const differences = differencesBetween(factsOfPackages(found.before), factsOfPackages(found.after))
   const work = { pulled: [], ...editsIn(found.changed) }
   return describeChanges({ since: found.branch, differences, work }, failed, clues)
-}
-
-/** Any two shells differ in some variable, so variables are left out. */
-function unlinked({ differences, work: { pulled } }: Baseline, { isDirect }: PackageLinks): ChangedSince {
-  const all = differences.filter(({ kind, to }) => kind !== 'variable' && (kind !== 'package' || to !== undefined))
-  const direct = all.filter(({ kind, name }) => kind !== 'package' || isDirect(name))
-  const named = (direct.length > 0 ? direct : all).slice(0, UNLINKED_MAX).map(differenceText)
-  const parts = [
-    ...named,
-    ...(all.length > named.length ? [`${all.length - named.length} more`] : []),
-    ...(pulled.length > 0 ? [counted(pulled.length, 'pulled commit')] : []),
-  ]
-  return parts.length === 0 ? {} : { differences: [`Changed too, with no link to the error: ${parts.join(', ')}`] }
 }

@@ -1,5 +1,5 @@
 import { hostname } from 'node:os'
-import { setImmediate } from 'node:timers/promises'
+import { setImmediate, setTimeout as sleep } from 'node:timers/promises'
 import { anyPattern, CLIENTS } from '../../agents/clients/index.ts'
 import { shortHash } from '../../common/index.ts'
 import { relativePath } from '../../common/files/index.ts'
@@ -76,20 +76,21 @@ export async function readRunKey({ command, cwd }: Pick<CommandPlace, 'command' 
   }
 }
 
-/** Returns the facts of an environment by kind and name. `versionsMsMax` is the maximum age of cached runtime versions. */
-export const readAllFacts = (place: CommandPlace, versionsMsMax?: number): Promise<Facts> =>
-  readFacts(place, versionsMsMax).facts
-
 /**
- * Like `readAllFacts`. `files` resolves as soon as the project's files have been read, after which the next command may
- * change them.
+ * Reads the facts of an environment. `files` resolves as soon as the project's files have been read, after which the next
+ * command may change them. `versionsMsMax`: the age up to which the versions of runtimes are used again. Those that
+ * take longer than `waitMs` are left out.
  */
 export function readFacts(
   place: CommandPlace,
-  versionsMsMax = VERSION_CACHE_MS,
+  {
+    versionsMsMax = VERSION_CACHE_MS,
+    waitMs,
+  }: { readonly versionsMsMax?: number | undefined; readonly waitMs?: number } = {},
 ): { readonly files: Promise<unknown>; readonly facts: Promise<Facts> } {
   const { command, cwd, path } = place
-  const runtimes = readRuntimes(place, versionsMsMax)
+  const late = waitMs === undefined ? [] : [sleep<Versions>(waitMs, {}, { ref: false })]
+  const runtimes = Promise.race([readRuntimes(place, versionsMsMax), ...late])
   // An answer that is ready goes first.
   const files = setImmediate().then(async () => ({
     ...readConfiguration(cwd),

@@ -16,7 +16,6 @@ export {
   packagesHash,
   packagesIn,
   plainCommand,
-  readAllFacts,
   readFacts,
   readRunKey,
   type RunKey,
@@ -24,7 +23,7 @@ export {
   versionsIn,
   withoutPackages,
 } from './facts.ts'
-export { isSameEnvironment, type PackageUpgrade, type Run, RUN_LINES_MAX, Runs } from './runs.ts'
+export { isSameEnvironment, type PackageUpgrade, type Run, Runs } from './runs.ts'
 export { type Difference, differencesBetween } from './suspects.ts'
 export {
   type Changes,
@@ -34,7 +33,6 @@ export {
   mostImportant,
   tagsOf,
   tagsToFind,
-  UPGRADE_LINES_MAX,
   Upgrades,
 } from './upgrades.ts'
 export { readWorkSince } from './work.ts'

@@ -1,5 +1,5 @@
-import { type Clock, DAY_MS, readJson, RecentMap } from '../../common/index.ts'
-import type { Journal } from '../../common/files/index.ts'
+import { type Clock, DAY_MS } from '../../common/index.ts'
+import type { CommandLog } from '../../node/storage/index.ts'
 import type { Clues } from './clues.ts'
 import type { Facts } from './facts.ts'
 
@@ -25,52 +25,30 @@ export interface Run {
   readonly upgrade?: PackageUpgrade | undefined
 }
 
-/** Commands that are remembered; the least recently used one is forgotten first. */
-const COMMANDS_MAX = 200
-/** Lines kept in the journal. A line can reach 50 kB; most are about 5 kB. */
-export const RUN_LINES_MAX = 400
 /** Older runs are ignored: the project has changed too much since. */
 const AGE_MS_MAX = 30 * DAY_MS
 
-/** Remembers the newest failure and the newest success of each command on this machine. */
+/** Reads the runs of a command from the log of commands. */
 export class Runs {
   readonly #clock: Clock
-  readonly #journal: Journal
-  readonly #runs = new RecentMap<string, readonly Run[]>(COMMANDS_MAX)
+  readonly #log: CommandLog
 
-  constructor(clock: Clock, journal: Journal) {
+  constructor(clock: Clock, log: CommandLog) {
     this.#clock = clock
-    this.#journal = journal
-    for (const line of journal.lines) {
-      const { key, ...run } = (readJson(line) ?? {}) as Run & { readonly key?: unknown }
-      if (typeof key === 'string' && typeof run.at === 'number' && typeof run.facts === 'object') this.#take(key, run)
-    }
+    this.#log = log
   }
 
   /** Returns at most one failure and one success, the newest first. */
   of(key: string): readonly Run[] {
-    return (this.#runs.get(key) ?? []).filter(({ at }) => this.#clock.now() - at < AGE_MS_MAX)
+    return this.#log
+      .lastRuns(key)
+      .filter(({ at }) => this.#clock.now() - at < AGE_MS_MAX)
+      .map(({ at, environment: facts, run }) => ({ ...run, at, facts }) as Run)
   }
 
-  add(key: string, run: Run): void {
-    // A new commit alone is not written: each would add all packages again.
-    const isKnown = this.of(key).some(
-      (one) =>
-        one.error === run.error &&
-        one.origin === run.origin &&
-        run.at - one.at < DAY_MS &&
-        isSameEnvironment(one.facts, run.facts),
-    )
-    const wasNewest = this.of(key)[0]?.error === run.error
-    this.#take(key, run)
-    if (!isKnown || !wasNewest) this.#journal.append(JSON.stringify({ key, ...run }))
-  }
-
-  #take(key: string, run: Run): void {
-    this.#runs.set(key, [
-      run,
-      ...(this.#runs.get(key) ?? []).filter((one) => (one.error === null) !== (run.error === null)),
-    ])
+  /** Adds the environment to the record of a command. */
+  describe(record: number, key: string, { at: _at, facts, ...run }: Run): void {
+    this.#log.amend(record, { key, environment: facts, run })
   }
 }
 

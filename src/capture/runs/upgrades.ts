@@ -1,5 +1,5 @@
-import { type Clock, DAY_MS, firstChars, ITEM_LIMITS, lastChars, readJson } from '../../common/index.ts'
-import type { Journal } from '../../common/files/index.ts'
+import { type Clock, DAY_MS, firstChars, ITEM_LIMITS, lastChars } from '../../common/index.ts'
+import type { Table } from '../../node/storage/index.ts'
 import { byVersion, pythonName, type Versions, withoutMajor } from '../../repository/packages/index.ts'
 
 /** The versions of a package before and after a change. */
@@ -22,7 +22,7 @@ export interface Upgrade {
 }
 
 /** An upgrade as this machine records it. */
-interface Recorded extends Upgrade {
+interface RecordedUpgrade extends Upgrade {
   /** Hash of the command. */
   readonly command?: string | undefined
   /** See `CommandPlace`. */
@@ -31,7 +31,6 @@ interface Recorded extends Upgrade {
   readonly clears?: true | undefined
 }
 
-export const UPGRADE_LINES_MAX = 1_000
 /** Changed packages remembered per upgrade, the largest version changes first. */
 const PACKAGES_MAX = 100
 /** Major versions between two others whose fixes are searched, and the length of a version in a tag. */
@@ -39,24 +38,19 @@ const SKIPPED_MAX = 2
 const VERSION_CHARS = 10
 const AGE_MS_MAX = 365 * DAY_MS
 
-/** Remembers how package upgrades affected commands in this machine's projects. */
+/** The part of the log of commands that says how package upgrades have affected them. It outlasts the commands. */
 export class Upgrades {
   readonly #clock: Clock
-  readonly #journal: Journal
-  #upgrades: Recorded[] = []
+  readonly #table: Table<RecordedUpgrade>
 
-  constructor(clock: Clock, journal: Journal) {
+  constructor(clock: Clock, table: Table<RecordedUpgrade>) {
     this.#clock = clock
-    this.#journal = journal
-    for (const line of journal.lines) {
-      const upgrade = (readJson(line) ?? {}) as Recorded
-      if (typeof upgrade.at === 'number' && typeof upgrade.packages === 'object') this.#take(upgrade)
-    }
+    this.#table = table
   }
 
-  add(upgrade: Recorded): void {
+  add(upgrade: RecordedUpgrade): void {
     const names = Object.keys(upgrade.packages)
-    const isKnown = this.#upgrades.some(
+    const isKnown = this.#read().some(
       (one) =>
         one.project === upgrade.project &&
         one.origin === upgrade.origin &&
@@ -67,23 +61,27 @@ export class Upgrades {
         names.every((name) => one.packages[name]?.[1] === upgrade.packages[name]?.[1]),
     )
     if (names.length === 0 || (isKnown && !upgrade.clears)) return
-    this.#take(upgrade)
-    this.#journal.append(JSON.stringify(upgrade))
+    this.#table.add('', upgrade, upgrade.at)
   }
 
-  #take(upgrade: Recorded): void {
-    const isCleared = ({ command, hasPassed, packages }: Recorded): boolean =>
-      !hasPassed &&
-      command === upgrade.command &&
-      Object.entries(packages).some(([name, [, to]]) => upgrade.packages[name]?.[1] === to)
-    const kept = upgrade.clears ? this.#upgrades.filter((one) => !isCleared(one)) : this.#upgrades
-    this.#upgrades = [...kept.slice(1 - UPGRADE_LINES_MAX), upgrade]
+  /** Returns the upgrades without the failures that a later one clears. */
+  #read(): readonly RecordedUpgrade[] {
+    let kept: RecordedUpgrade[] = []
+    for (const upgrade of this.#table.all()) {
+      const isCleared = ({ command, hasPassed, packages }: RecordedUpgrade): boolean =>
+        !hasPassed &&
+        command === upgrade.command &&
+        Object.entries(packages).some(([name, [, to]]) => upgrade.packages[name]?.[1] === to)
+      if (upgrade.clears) kept = kept.filter((one) => !isCleared(one))
+      kept.push(upgrade)
+    }
+    return kept
   }
 
   /** Returns the upgrades of these packages, without the other packages that changed. */
   of(names: ReadonlySet<string>, isShown: (origin?: string) => boolean = () => true): readonly Upgrade[] {
     const spellings = Map.groupBy(names, pythonName)
-    return this.#upgrades.flatMap(({ clears: _clears, command: _command, origin, ...upgrade }) => {
+    return this.#read().flatMap(({ clears: _clears, command: _command, origin, ...upgrade }) => {
       const packages = Object.entries(upgrade.packages).flatMap(([name, change]) =>
         (spellings.get(pythonName(name)) ?? [])
           .filter((asked) => asked === name || upgrade.language === 'python')

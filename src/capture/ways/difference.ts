@@ -162,7 +162,7 @@ export function isGone({ works }: Way, call: ProgramCall, error: string): boolea
   return working !== undefined && fits(working, call) && MISSING.test(error) && wordsOf(working).some(isNamed)
 }
 
-/** Returns what the sightings of one way share. If the tools differ, the options that came with them do not count. */
+/** Returns the key of a way. Two ways between the same two tools are one, whatever options came with them. */
 export function keyOf({ fails, isOfMachine, works }: Way): string {
   const [failing, working] = [callOf(fails), callOf(works)]
   if (isOfMachine || !failing || !working) return `${fails}\n${works}`

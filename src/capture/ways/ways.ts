@@ -25,11 +25,12 @@ import {
 } from '../../repository/index.ts'
 import { type Problem, shortenedOutput } from '../../resolve/index.ts'
 import type { CaptureBoundary, CommandRun } from '../capture.ts'
+import type { Command } from '../steps.ts'
 import { Attempts, errorIn, type WayAttempt } from './attempts.ts'
 import { callIn, type ProgramCall } from './call.ts'
 import { FORM_CHARS_MAX, hasFailingForm, isGone, keyOf, type Way } from './difference.ts'
 import { AGREED_TAG, fixOfWay, wayIn } from './item.ts'
-import type { Sightings } from './sightings.ts'
+import type { WayResults } from './results.ts'
 
 /* Learns which form of a command works where another fails, and tells later sessions. Each way is an item. */
 
@@ -46,7 +47,7 @@ const OUTPUT_CHARS = 16 * 1024
 interface Parts {
   readonly ask: Ask
   readonly boundary: CaptureBoundary
-  readonly sightings: Sightings
+  readonly results: WayResults
   readonly clock: Clock
   /** Called when a way has ended the failure of a command. */
   readonly ended: (ran: CommandRun, item: ItemId) => void
@@ -56,7 +57,7 @@ interface Parts {
   readonly foldersOf: (ran: CommandRun & { readonly output: string }) => Promise<readonly string[] | undefined>
 }
 
-interface Failure {
+interface FailedForm {
   readonly ran: CommandRun
   readonly output: string
   readonly isScratch: boolean
@@ -79,7 +80,7 @@ export interface WayAdvice {
 
 export class Ways {
   readonly #parts: Parts
-  readonly #attempts = new RecentMap<string, Attempts<Failure>>(SESSIONS_MAX)
+  readonly #attempts = new RecentMap<string, Attempts<FailedForm>>(SESSIONS_MAX)
   readonly #known = new RecentMap<string, { readonly at: number; readonly ways: Promise<readonly Known[]> }>(
     SESSIONS_MAX,
   )
@@ -104,17 +105,27 @@ export class Ways {
     return adviceOf((await this.#waysFor(root, callIn(ran))).filter((way) => this.#isUsual(root, way, 0)))
   }
 
-  /** Records a failure, and returns the way that ended it before. `known`: the fixes that are known for its error. */
-  async failed(
-    ran: CommandRun,
+  /** Returns the way that has ended such a failure before. `known`: the fixes that are known for its error. */
+  async after(
+    ran: Command,
     printed: string,
     problem: Problem,
     known: readonly Fix[],
   ): Promise<WayAdvice | undefined> {
-    const { clock, sightings } = this.#parts
-    const [root, call] = [rootOf(ran.cwd), callIn(ran)]
-    const read = errorIn(printed, problem)
+    const { results } = this.#parts
+    const [root, call, read] = [rootOf(ran.cwd), callIn(ran), errorIn(printed, problem)]
     if (!call || !read) return undefined
+    const ways = (await this.#waysFor(root, call)).filter((way) => !isGone(way, call, read.message))
+    const seen = ways.filter((way) => results.of(root, way).errors.includes(read.error))
+    const same = adviceOf([...seen, ...statedIn(known, call)].filter((way) => !results.of(root, way).isGone))
+    return same ? { ...same, isSameError: true } : adviceOf(ways.filter((way) => this.#isUsual(root, way)))
+  }
+
+  /** Records a failure. */
+  async failed(ran: CommandRun, printed: string, problem: Problem): Promise<void> {
+    const { clock, results } = this.#parts
+    const [root, call, read] = [rootOf(ran.cwd), callIn(ran), errorIn(printed, problem)]
+    if (!call || !read || ran.isLate) return
     // Copied, because a slice of a string keeps the whole log in memory.
     const { error, message, output } = structuredClone({
       ...read,
@@ -124,16 +135,8 @@ export class Ways {
     const attempt = { call, message, error, failure, at: ran.endedAt ?? clock.now() }
     await this.#attemptsOf(ran).failed(attempt, isEditedBefore(ran))
     for (const way of await this.#waysOf(root)) if (isGone(way, call, message)) this.#drop(root, way)
-    const ways = await this.#waysFor(root, call)
-    const stated = known.flatMap((fix) => {
-      const way = fix.suspicious.length + fix.destructive.length === 0 && wayIn(fix)
-      return way && isWhole(way) && hasFailingForm(way, call) ? [{ ...way, item: fix.id }] : []
-    })
-    const seen = ways.filter((way) => sightings.of(root, way).errors.has(error))
-    const same = adviceOf([...seen, ...stated].filter((way) => !sightings.of(root, way).isGone))
-    const advice = same ? { ...same, isSameError: true } : adviceOf(ways.filter((way) => this.#isUsual(root, way)))
-    if (ran.mode !== 'off') for (const way of ways) sightings.ended(root, way, false)
-    return advice
+    if (ran.mode !== 'off')
+      for (const way of await this.#waysFor(root, call)) results.add(root, way, { hasPassed: false })
   }
 
   /** Records a command whose result is unclear. */
@@ -144,21 +147,21 @@ export class Ways {
   /** Records a success, and returns the ways that it has shown for the first time. */
   async passed(ran: CommandRun): Promise<readonly WayAdvice[]> {
     const [root, call] = [rootOf(ran.cwd), callIn(ran)]
-    const proved = call && this.#attemptsOf(ran).passed(call, isEditedBefore(ran))
+    const proved = call && !ran.isLate && this.#attemptsOf(ran).passed(call, isEditedBefore(ran))
     this.stepped(ran)
     if (ran.mode !== undefined) return []
-    for (const way of await this.#waysFor(root, call)) this.#parts.sightings.ended(root, way, true)
+    for (const way of await this.#waysFor(root, call)) this.#parts.results.add(root, way, { hasPassed: true })
     const saved: WayAdvice[] = []
-    for (const found of (await proved) ?? []) if (isProof(found, ran)) saved.push(...(await this.#keep(root, found)))
+    for (const found of (await proved) || []) if (isProof(found, ran)) saved.push(...(await this.#keep(root, found)))
     return saved
   }
 
   /** Counts a session for a known way, or saves a new one. */
   async #keep(
     root: string,
-    { error, fails, failure, isOfMachine, works }: Way & WayAttempt<Failure>,
+    { error, fails, failure, isOfMachine, works }: Way & WayAttempt<FailedForm>,
   ): Promise<readonly WayAdvice[]> {
-    const { boundary, foldersOf, sightings } = this.#parts
+    const { boundary, foldersOf, results } = this.#parts
     const { output, ran } = failure
     const way = { fails, works, isOfMachine }
     const folders = await foldersOf({ ...ran, output })
@@ -173,8 +176,8 @@ export class Ways {
     // Someone has deleted this way before.
     if (!item || saved?.kept) return []
     const session = shortHash(this.#sessionOf(ran), 12)
-    const isNew = !sightings.of(root, way).sessions.has(session)
-    sightings.add(root, way, { item, session, error })
+    const isNew = !results.of(root, way).sessions.includes(session)
+    results.add(root, way, { way, item, session, error })
     this.#parts.ended(ran, item)
     if (isNew && known?.isAgreed === false) await boundary.amend(item, { tags: [WAY_TAG, AGREED_TAG] }, place)
     if (isNew && (known?.sessions ?? 0) < REPORTS_MAX)
@@ -186,13 +189,13 @@ export class Ways {
   }
 
   #drop(root: string, way: Known): void {
-    this.#parts.sightings.drop(root, way)
+    this.#parts.results.add(root, way, { isGone: true })
     this.#known.clear()
   }
 
   /** Returns whether sessions agree on a way, and its failing form has mostly failed here. */
   #isUsual(root: string, way: Known, passesMax = 0.5): boolean {
-    const { results } = this.#parts.sightings.of(root, way)
+    const { results } = this.#parts.results.of(root, way)
     return way.isAgreed && results.filter(Boolean).length <= passesMax * Math.max(0, results.length - 1)
   }
 
@@ -211,8 +214,8 @@ export class Ways {
   }
 
   async #lookUp(root: string): Promise<readonly Known[]> {
-    const { ask, sightings } = this.#parts
-    const own = sightings.all(root).map(async ({ item, way }) => {
+    const { ask, results } = this.#parts
+    const own = results.all(root).map(async ({ item, way }) => {
       // A person may have deleted or edited it.
       const view = item && (await ask('get', item).catch(() => undefined))
       return view ? knownIn(view, way) : []
@@ -229,10 +232,10 @@ export class Ways {
       .values()
       .flatMap((same) => {
         const [way] = same
-        if (!way || sightings.of(root, way).isGone) return []
+        if (!way || results.of(root, way).isGone) return []
         // Two machines may have saved one way before they met.
         const isAgreed = same.some((one) => one.isAgreed || one.author !== way.author)
-        return [{ ...way, isAgreed, sessions: Math.max(way.sessions, sightings.of(root, way).sessions.size) }]
+        return [{ ...way, isAgreed, sessions: Math.max(way.sessions, results.of(root, way).sessions.length) }]
       })
     return ways.toArray().toSorted((a, b) => b.sessions - a.sessions)
   }
@@ -242,7 +245,7 @@ export class Ways {
     return session ?? String(Math.floor(this.#parts.clock.now() / DAY_MS))
   }
 
-  #attemptsOf(ran: CommandRun): Attempts<Failure> {
+  #attemptsOf(ran: CommandRun): Attempts<FailedForm> {
     const key = `${findRoot(ran.cwd)}\n${this.#sessionOf(ran)}`
     const attempts = this.#attempts.get(key) ?? new Attempts()
     this.#attempts.set(key, attempts)
@@ -261,7 +264,7 @@ const isEditedBefore =
   }
 
 /** An agent's sandbox may have made the difference, and only a way of the machine outlasts a scratch script. */
-const isProof = ({ failure, isOfMachine }: Way & WayAttempt<Failure>, passed: CommandRun): boolean =>
+const isProof = ({ failure, isOfMachine }: Way & WayAttempt<FailedForm>, passed: CommandRun): boolean =>
   passed.isUnsandboxed === failure.ran.isUnsandboxed && (isOfMachine || !failure.isScratch)
 
 /** Returns whether a call runs a script that its session has written. No later session has it. */
@@ -287,8 +290,22 @@ const isWhole = ({ fails, works }: Way): boolean =>
 
 const textOf = ({ fails, works }: Way): string => `\`${works}\` worked here where \`${fails}\` failed.`
 
+/** Returns the ways among known fixes that are about a call. */
+const statedIn = (known: readonly Fix[], call: ProgramCall): readonly (Way & Pick<Known, 'item'>)[] =>
+  known.flatMap((fix) => {
+    const way = fix.suspicious.length + fix.destructive.length === 0 && wayIn(fix)
+    return way && isWhole(way) && hasFailingForm(way, call) ? [{ ...way, item: fix.id }] : []
+  })
+
+/** Like `Ways.after`, without a log of commands. */
+export function adviceAmong(ran: Command, known: readonly Fix[]): WayAdvice | undefined {
+  const call = callIn(ran)
+  const advice = call && adviceOf(statedIn(known, call))
+  return advice && { ...advice, isSameError: true }
+}
+
 /** A way of the project says more than one of the machine. */
 function adviceOf(ways: readonly (Way & Pick<Known, 'item'>)[]): WayAdvice | undefined {
   const way = ways.find(({ isOfMachine }) => !isOfMachine) ?? ways[0]
-  return way && { item: way.item, text: `mcp-swarm: ${textOf(way)}` }
+  return way && { item: way.item, text: textOf(way) }
 }

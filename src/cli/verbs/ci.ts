@@ -3,15 +3,13 @@ import { join, resolve } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { answerForTerminal, commandText, failedText } from '../../answer/render/index.ts'
 import type { Answer, Fix } from '../../answer/schemas/index.ts'
-import { withBranchChanges, withPages } from '../../api/operations/index.ts'
 import { asSwarmError, firstChars, joinLines, projectName } from '../../common/index.ts'
 import { relativePath } from '../../common/files/index.ts'
 import { findProject, findRoot, removeOwnSecrets } from '../../repository/index.ts'
-import { readEnvironment } from '../../repository/packages/index.ts'
-import { answerAlone } from '../alone.ts'
+import { answerAlone, postToRemote } from '../alone.ts'
 import { forgetShown, keepShown, noteOf, reportSuccess } from '../ci-outcome.ts'
-import { annotate, type Issue, type Post, postTo, reportIssues } from '../ci-report.ts'
-import { fromProblem, projectHeader, stateOf } from '../client.ts'
+import { annotate, type Issue, postTo, reportIssues } from '../ci-report.ts'
+import { fromProblem } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { restoreEnvironment } from '../environment.ts'
 import { explained, say, terminal, withNext } from '../print.ts'
@@ -27,7 +25,7 @@ export async function ci(words: readonly string[], flags: Flags<'ci'>): Promise<
     if (isStopped) return code
     const note = noteOf(command, flags.cacheDir)
     if (code === 0) {
-      await reportSuccess(note, postTo(flags))
+      await reportSuccess(note, postTo(flags) ?? postToRemote(flags, process.cwd()))
       return code
     }
     if (output.trim() === '') return code
@@ -68,19 +66,10 @@ async function runWithoutKey(words: readonly string[]): ReturnType<typeof runBar
   }
 }
 
-/** Like `postTo`, but a wrong address fails like a node that does not answer, so the checkout is searched. */
-function postOrRefuse(flags: Flags<'ci'>): Post | undefined {
-  try {
-    return postTo(flags)
-  } catch (error) {
-    return () => Promise.reject(error)
-  }
-}
-
 const headingOf = (fix: Fix): string => `Known ${fix.pitfall ? 'pitfall' : 'fix'}${failedText(fix)}: ${fix.title}`
 
 /** Shows a known fix beside the change on GitHub. Returns the same for GitLab, which needs a place. */
-function annotateFix(fix: Fix, place: Place | undefined): Issue {
+function annotateFix(fix: Fix, place: FileLine | undefined): Issue {
   const { destructive, failure_note: whyFailed, only_for: onlyFor, passage, solution, text: note = '' } = fix
   const { action = passage ?? note, avoid = [], commands = [], patch } = solution ?? {}
   const warning = destructive.length > 0 ? '[destructive: check it before you run it] ' : ''
@@ -108,60 +97,42 @@ function warn(error: unknown): void {
   say(withNext(`mcp-swarm ci: ${code === 'SWARM_USAGE' ? why : message}`, next))
 }
 
-/** Asks the node, or else the checkout and the built-in fixes. Returns undefined if the node fails and nothing fits. */
+/** Returns undefined if a node that should answer fails, and nothing else fits. */
 async function resolved(
   text: string,
   command: string,
   exitCode: number,
   flags: Flags<'ci'>,
 ): Promise<Answer | undefined> {
-  const [post, folder] = [postOrRefuse(flags), process.cwd()]
-  // The node may be on another machine.
-  const [env, project = projectOfBuild()] = await Promise.all([readEnvironment(folder, text), findProject()])
+  const project = (await findProject()) ?? projectOfBuild()
   const body = {
     error: text,
     command: firstChars(command, 4_000),
     exit_code: exitCode,
     agent: 'mcp-swarm ci',
-    env,
     project,
   }
-  const given = await post?.('/v1/resolve', body).catch(warn)
-  if (post && given) {
-    const input = { text, command, exitCode, env, folder }
-    const answer = flags.node === undefined ? given : await withPages(given, input)
-    // A build has no earlier success to compare with.
-    return answer.upgrade ? answer : withNeeded(await withBranchChanges(answer, input), post, project)
-  }
-  const { problem, reply } = await answerAlone('POST /v1/resolve', body, stateOf(flags).precedents)
+  const local = flags.node === undefined ? postTo(flags) : undefined
+  const given = await local?.('/v1/resolve', body).catch(warn)
+  if (given) return given
+  const { hasTeam, problem, reply } = await answerAlone('POST /v1/resolve', body, {
+    ...flags,
+    prefix: 'mcp-swarm ci',
+  })
   if (problem) throw fromProblem(problem)
-  const answer = reply as Answer
-  if (post && answer.fixes.length === 0) return undefined
+  const [answer, hasNode] = [reply as Answer, Boolean(local ?? flags.node ?? process.env['SWARM_URL'])]
+  if (hasTeam) return answer
+  if (hasNode && answer.fixes.length === 0) return undefined
   say(
-    `mcp-swarm ci: your team's live knowledge is missing${post ? '' : ': no node runs here, and --node names none'}`,
+    `mcp-swarm ci: your team's live knowledge is missing${hasNode ? '' : ': no node runs here, and --node names none'}`,
   )
   return answer
 }
 
-/** Adds what others needed after the upgrade that this branch has made. */
-async function withNeeded(answer: Answer, post: Post, project: string | undefined): Promise<Answer> {
-  const { fixes, upgrade } = answer
-  if (!upgrade) return answer
-  const { from, name, to } = upgrade
-  const reply = await post('/v1/forecast', { packages: { [name]: { from, to } } }, projectHeader(project)).catch(
-    () => undefined,
-  )
-  const isShown = (id: string): boolean => fixes.some((fix) => fix.id === id && fix.band === 'known')
-  return {
-    ...answer,
-    upgrade: { ...upgrade, needed: reply?.packages[0]?.needed?.filter(({ id }) => !isShown(id)) ?? [] },
-  }
-}
-
-type Place = Pick<Issue, 'file' | 'line'>
+type FileLine = Pick<Issue, 'file' | 'line'>
 
 /** Returns the first file of the repository in the lines of the error, or else in the output. */
-export function locateError(output: string, message = ''): Place | undefined {
+export function locateError(output: string, message = ''): FileLine | undefined {
   const root = process.env['CI_PROJECT_DIR'] || findRoot(process.cwd())
   const printed = stripVTControlCharacters(output)
   return [...`${linesOf(message, printed)}\n${printed}`.matchAll(PLACE)]

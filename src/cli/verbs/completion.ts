@@ -10,7 +10,7 @@ import { out } from '../print.ts'
 type Shell = 'bash' | 'zsh' | 'fish'
 
 /** Words that can follow a command. */
-interface Place {
+interface CommandNode {
   /** `/nodes/approve`; empty for the program itself. */
   readonly path: string
   /** Subcommands, and values of arguments. */
@@ -23,7 +23,7 @@ export function completion(shell: Shell, _flags: object, { parent }: Command): n
   return 0
 }
 
-function placesOf(command: Command, path: string): readonly Place[] {
+function placesOf(command: Command, path: string): readonly CommandNode[] {
   const help = command.createHelp()
   const commands = help.visibleCommands(command)
   // The agent argument declares no choices, because it accepts other spellings too.
@@ -46,14 +46,14 @@ const shellText = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`
 const fishText = (text: string): string => `'${text.replaceAll(/['\\]/g, String.raw`\$&`)}'`
 
 /** Returns all command paths as the pattern of a `case`. */
-const paths = (places: readonly Place[], separator: string): string =>
+const paths = (places: readonly CommandNode[], separator: string): string =>
   places
     .map(({ path }) => path)
     .filter(Boolean)
     .join(separator)
 
 /** Branches of `case "$at $prev"` for flags with a value. Without choices, the shell completes files. */
-const valueCases = (places: readonly Place[], body: (choices: readonly string[]) => string): string =>
+const valueCases = (places: readonly CommandNode[], body: (choices: readonly string[]) => string): string =>
   places
     .flatMap(({ flags, path }) =>
       flags
@@ -65,7 +65,7 @@ const valueCases = (places: readonly Place[], body: (choices: readonly string[])
     )
     .join('\n')
 
-const WRITERS: Readonly<Record<Shell, (places: readonly Place[]) => string>> = {
+const WRITERS: Readonly<Record<Shell, (places: readonly CommandNode[]) => string>> = {
   bash: (places) => `# Completion of mcp-swarm for bash. Load it in ~/.bashrc: eval "$(mcp-swarm completion bash)"
 _mcp_swarm() {
   local cur=\${COMP_WORDS[COMP_CWORD]} prev=\${COMP_WORDS[COMP_CWORD-1]} at= words= flags= i
@@ -155,7 +155,7 @@ ${places.flatMap(fishLines).join('\n')}
 `,
 }
 
-function fishLines({ flags, path, words }: Place): readonly string[] {
+function fishLines({ flags, path, words }: CommandNode): readonly string[] {
   const start = `complete -c mcp-swarm -n "__mcp_swarm_at '${path}'"`
   return [
     ...words.map(({ about, text }) => `${start} -f -a ${text} -d ${fishText(about)}`),

@@ -3,9 +3,8 @@ import { constants, existsSync } from 'node:fs'
 import { constants as os } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { answerForTerminal } from '../../answer/render/index.ts'
-import { asSwarmError, decodeConsole, firstChars, shellWord } from '../../common/index.ts'
-import { findProject } from '../../repository/index.ts'
-import { answeringNode, call, environmentHeader, type LocalNode, sayIfAlone } from '../client.ts'
+import { asSwarmError, decodeConsole, shellWord } from '../../common/index.ts'
+import { answeringNode, type LocalNode, sayIfAlone } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { canStart, restoreEnvironment, throughShell } from '../environment.ts'
 import { HeadAndTail } from '../input.ts'
@@ -13,7 +12,7 @@ import { findProgram, ignoresHangup } from '../launcher.ts'
 import { isOutputMerged, openPipes, outputEnded, type Pipe, spawnPiped } from '../pipes.ts'
 import { paint, say, terminal, withNext } from '../print.ts'
 import { isInBackground, spawnAtTerminal, type Started } from '../pseudo-terminal.ts'
-import { announce, type CommandResult, isTimeout, learn, START_MS_MAX } from '../run-capture.ts'
+import { announce, askAbout, type EndedRun, finishCapture, isTimeout, report, START_MS_MAX } from '../run-capture.ts'
 import { type ErrorAnswer, OutputWatch, type RunAnswer } from '../run-watch.ts'
 import { forwardSignals } from '../signals.ts'
 import { batchArgs, usersEnvironment } from '../windows.ts'
@@ -22,8 +21,6 @@ import { searchText } from './resolve.ts'
 /** Parts of the output that are sent with the question. Bytes. */
 const HEAD_BYTES = 256 * 1024
 const TAIL_BYTES = 1024 * 1024
-/** Time-out for the fix: a node's first question loads the built-in fixes, which is slow on a busy machine. Milliseconds. */
-const FIX_MS_MAX = 10_000
 const NEWLINE = 10
 const NOT_FOUND = 127
 const NOT_EXECUTABLE = 126
@@ -45,7 +42,7 @@ export async function run(words: readonly string[], flags: Flags<'run'>): Promis
   await Promise.race([announce(command, flags).catch(() => {}), sleep(START_MS_MAX, undefined, { ref: false })])
   const started = Date.now()
   const watch = new OutputWatch(
-    async (error) => askNode({ error, command, strict: true, max_fixes: 1 }, await answeringNode(flags)),
+    async (error) => askAbout(await answeringNode(flags), command, { error, strict: true, max_fixes: 1 }),
     printWhileRunning,
   )
   const { code, isStopped, printed } = await runBare(words, flags, watch)
@@ -56,12 +53,15 @@ export async function run(words: readonly string[], flags: Flags<'run'>): Promis
     say(crash)
     output += `\n${crash}\n`
   }
-  const ended: CommandResult = { command, started, code, output }
+  const ended: EndedRun = { command, started, code, output }
   try {
-    if (code !== 0) await printFix(ended, flags, watch)
-    await learn(ended, flags)
+    const node = await answeringNode(flags)
+    const reply = await report(node, ended)
+    if (reply.answer) printFix(reply.answer, ended, node, watch)
+    await finishCapture(node, ended, reply, flags)
   } catch (error) {
-    note(error)
+    // After a success, only a node that hangs is worth a line.
+    if (output.trim() !== '' || isTimeout(error)) note(error)
   }
   return code
 }
@@ -201,22 +201,6 @@ function forward(bytes: Buffer, to: NodeJS.WriteStream, from: NodeJS.ReadableStr
   if (!to.write(bytes, () => from?.resume())) from?.pause()
 }
 
-interface Question {
-  readonly error: string
-  readonly command: string
-  readonly exit_code?: number
-  readonly strict?: boolean
-  readonly max_fixes?: number
-}
-
-async function askNode({ command, ...question }: Question, node: LocalNode): Promise<RunAnswer> {
-  return call(node, 'POST /v1/resolve', {
-    timeoutMs: FIX_MS_MAX,
-    headers: environmentHeader(),
-    body: { ...question, command: firstChars(command, 4000), agent: 'mcp-swarm run', project: await findProject() },
-  })
-}
-
 function printWhileRunning(answer: ErrorAnswer): void {
   const lines = `\n${answerForTerminal({ ...answer, more: 0 }, terminal(process.stderr))}\n`.split('\n')
   // A terminal that `script` has put into raw mode does not return to the start of a line.
@@ -227,35 +211,23 @@ function printWhileRunning(answer: ErrorAnswer): void {
   if (process.stderr.isTTY) process.stderr.write('\r')
 }
 
-async function printFix(
-  { code, command, output: text }: CommandResult,
-  flags: Flags<'run'>,
-  watch: OutputWatch,
-): Promise<void> {
-  if (text.trim() === '') return
-  try {
-    const node = await answeringNode(flags)
-    const whole = await askNode({ error: text, command, exit_code: code }, node)
-    const [first, ...also] = [whole, ...(whole.also ?? [])].filter((one) => !watch.hasShown(one))
-    const above = watch.hasShown(whole) ? '; its known fix was shown while it ran' : ''
-    say(`\n${paint('red', '✗', process.stderr)} ${command} exited ${code}${above}`)
-    sayIfAlone(node)
-    if (!first) return
-    const answer = { ...first, also }
-    // Names the last line where no error was recognised, such as "No stash entries found."
-    say(
-      answerForTerminal(
-        answer,
-        terminal(process.stderr),
-        text.trim().split('\n').at(-1),
-        'pipe the output into mcp-swarm resolve --limit',
-      ),
-    )
-    searchText({ ...whole, nodes: undefined }).forEach(say)
-  } catch (error) {
-    if (isTimeout(error)) throw error
-    note(error)
-  }
+function printFix(whole: RunAnswer, { code, command, output }: EndedRun, node: LocalNode, watch: OutputWatch): void {
+  const [first, ...also] = [whole, ...(whole.also ?? [])].filter((one) => !watch.hasShown(one))
+  const above = watch.hasShown(whole) ? '; its known fix was shown while it ran' : ''
+  say(`\n${paint('red', '✗', process.stderr)} ${command} exited ${code}${above}`)
+  sayIfAlone(node)
+  if (!first) return
+  // Names the last line where no error was recognised, such as "No stash entries found."
+  const last = output.trim().split('\n').at(-1)
+  say(
+    answerForTerminal(
+      { ...first, also },
+      terminal(process.stderr),
+      last,
+      'pipe the output into mcp-swarm resolve --limit',
+    ),
+  )
+  searchText({ ...whole, nodes: undefined }).forEach(say)
 }
 
 const exists = (command: string): boolean =>

@@ -2,7 +2,6 @@ export { listNames, makeDirectory, readRegularFile, readText, readTextIfThere, t
 export { lockFile } from './edit-lock.ts'
 export { listStateDirsElsewhere, noteStateDir } from './elsewhere.ts'
 export { checkFileToWrite, draftPath, outputError } from './file-to-write.ts'
-export { type Journal, openJournal } from './journal.ts'
 export {
   accepts,
   findOtherMachine,
@@ -27,6 +26,7 @@ export {
   newKeyCommand,
   nodeFlags,
   type NodePaths,
+  formerPaths,
   nodePaths,
   PROJECT_NODES,
   relativePath,
@@ -36,7 +36,6 @@ export {
   temporaryFolder,
   userId,
 } from './paths.ts'
-export { OutboxFile } from './outbox-file.ts'
 export { fileReason, readReason, stateError, unfinished } from './state-error.ts'
 export { readNewestLines, Tail } from './tail.ts'
 export { createSecret, readSecret, replaceSecret, restore, syncDirectory } from './secret-file.ts'

@@ -101,10 +101,10 @@ export function nodePaths(state: StatePaths, name: string) {
     search: inDir('search.db'),
     /** Durable tasks and their results. */
     requests: inDir('requests.db'),
-    /** The memory module's own file, entries that wait to be stored, and the names of its projects. */
+    /** The log of commands, and all else that concerns only this machine. */
+    local: inDir('local.db'),
+    /** The memory module's own file. */
     memory: inDir('memory.db'),
-    memoryOutbox: inDir('memory-waits.jsonl'),
-    memoryProjects: inDir('memory-projects.jsonl'),
     /** The nodes whose memory a node without the module has used. */
     memoryNodes: inDir('memory-nodes.json'),
     peers: inDir('peers'),
@@ -118,32 +118,12 @@ export function nodePaths(state: StatePaths, name: string) {
     tlsCert: inDir('tls.crt'),
     log: inDir('node.log'),
     audit: inDir('audit.log'),
-    /** Which items this node showed to whom. */
-    shown: inDir('shown.jsonl'),
     /** Browser sessions, as hashes. */
     sessions: inDir('sessions.json'),
-    /** Counts how often the node was asked about each error. */
-    errors: inDir('errors.jsonl'),
-    /** Time, kind, duration and result of each question, without its text. */
-    traffic: inDir('traffic.jsonl'),
-    /** Commands that failed and worked in this user's projects, and Git snapshots of those projects' files. */
-    history: inDir('history.jsonl'),
-    captures: inDir('captures.jsonl'),
-    ways: inDir('ways.jsonl'),
-    checks: inDir('checks.jsonl'),
-    reviewed: inDir('reviewed.log'),
+    /** Git snapshots of the files of projects in which a command fails. */
     workspaces: inDir('workspaces'),
-    /** The repositories in which the user has worked, and the fixes that wait until one is a team project. */
-    projects: inDir('projects.json'),
-    waiting: inDir('waiting.json'),
-    /** The code fixes whose commit is looked for. */
-    commits: inDir('commits.json'),
     /** Losses that `doctor` reports until they are acknowledged. */
     damage: inDir('damage.jsonl'),
-    /** Finished commands, with their environment. */
-    runs: inDir('runs.jsonl'),
-    /** Effects of package upgrades on projects. */
-    upgrades: inDir('upgrades.jsonl'),
     /**
      * Folders synchronised with the user's other machines, with their key; and the texts that synchronisation
      * overwrote.
@@ -161,6 +141,28 @@ export function nodePaths(state: StatePaths, name: string) {
     /** The backup of another swarm that the node accepted while it was empty. */
     restoreFirst: inDir('restore.first'),
     socket: socketOf(dir),
+  }
+}
+
+/** Returns the files in which release 0.3.0 kept what is now in `local.db`, and in the additions of items. */
+export function formerPaths({ dir }: Pick<NodePaths, 'dir'>) {
+  const inDir = (file: string): string => join(dir, file)
+  return {
+    captures: inDir('captures.jsonl'),
+    checks: inDir('checks.jsonl'),
+    commits: inDir('commits.json'),
+    errors: inDir('errors.jsonl'),
+    history: inDir('history.jsonl'),
+    memoryProjects: inDir('memory-projects.jsonl'),
+    memoryWaits: inDir('memory-waits.jsonl'),
+    projects: inDir('projects.json'),
+    reviewed: inDir('reviewed.log'),
+    runs: inDir('runs.jsonl'),
+    shown: inDir('shown.jsonl'),
+    traffic: inDir('traffic.jsonl'),
+    upgrades: inDir('upgrades.jsonl'),
+    waiting: inDir('waiting.json'),
+    ways: inDir('ways.jsonl'),
   }
 }
 

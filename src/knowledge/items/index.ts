@@ -24,7 +24,7 @@ export {
   projectChecksum,
   withOverwritten,
 } from './origin.ts'
-export { type AnswerRecord, questionChecksum, SHOWN_MAX, shownIn } from './receipts.ts'
+export { type AnswerRecord, questionChecksum, shownIn } from './receipts.ts'
 export {
   type Audience,
   hasSameScope,

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { type DeepReadonly, itemId } from '../../answer/schemas/index.ts'
-import { BoundedMap, type ItemId, readJson, shortHash } from '../../common/index.ts'
+import { BoundedMap, type ItemId, shortHash } from '../../common/index.ts'
 import type { ConfirmedSample } from '../../resolve/index.ts'
 import { MetRecord } from '../index.ts'
 
@@ -30,8 +30,8 @@ const AnswerRecord = z.object({
 })
 export type AnswerRecord = DeepReadonly<z.output<typeof AnswerRecord>>
 
-/** Parses a line of the receipt journal; undefined if it is truncated or from another release. */
-export const shownIn = (line: string): AnswerRecord | undefined => AnswerRecord.safeParse(readJson(line)).data
+/** Parses a stored receipt; undefined if it is from another release. */
+export const shownIn = (stored: unknown): AnswerRecord | undefined => AnswerRecord.safeParse(stored).data
 
 /** Returns 15 bits that tell the questions for one item apart, and are too few to reveal a question. */
 export const questionChecksum = (words: readonly unknown[]): string => shortHash(JSON.stringify(words), 3)

@@ -19,7 +19,7 @@ import {
 import { inbound } from '../../privacy/safety/index.ts'
 import { type ConfirmedSample, FAILED_BEFORE, KNOWN_MIN } from '../../resolve/index.ts'
 import { type Admission, type Certificate, mayAdmit } from '../../swarm/admission/index.ts'
-import type { Finding, NodeResult } from '../../swarm/router/index.ts'
+import type { FoundItem, NodeResult } from '../../swarm/router/index.ts'
 import {
   type Claim,
   isNewer,
@@ -176,12 +176,12 @@ export interface BuiltInItem {
 
 /** A match with the judgement of its item. */
 export interface WeightedMatch {
-  readonly match: Finding
+  readonly match: FoundItem
   readonly verdict: Verdict
   /** Confidence times belief, adjusted by the outcomes; the order of an answer. */
   readonly weight: number
   /** `unconfirmed`: the same problem, but no credible node has confirmed the item. */
-  readonly band: Finding['band'] | 'unconfirmed'
+  readonly band: FoundItem['band'] | 'unconfirmed'
   /** Present for an item that comes with the program. */
   readonly builtIn?: BuiltInItem
 }
@@ -353,7 +353,7 @@ export class TrustService {
   }
 
   /** Judges the items of matches, each once. `projectOf` returns the asker's project as it relates to an item. */
-  judged(matches: readonly Finding[], projectOf?: (item: ItemId) => InProject | undefined) {
+  judged(matches: readonly FoundItem[], projectOf?: (item: ItemId) => InProject | undefined) {
     const all = matches.map((match) => this.#weighed(match, projectOf?.(match.item)))
     const same = all.filter(({ match }) => match.confidence >= KNOWN_MIN)
     return {
@@ -366,11 +366,11 @@ export class TrustService {
   }
 
   /** Returns the matches that may be offered, the most credible first. */
-  weigh(matches: readonly Finding[]): readonly WeightedMatch[] {
+  weigh(matches: readonly FoundItem[]): readonly WeightedMatch[] {
     return this.judged(matches).offered
   }
 
-  #weighed(match: Finding, project: InProject | undefined): WeightedMatch {
+  #weighed(match: FoundItem, project: InProject | undefined): WeightedMatch {
     const verdict = this.verdict(match.item, project)
     const isSame = match.confidence >= KNOWN_MIN
     // Belief moves only with many outcomes, but one is enough to choose between two fixes for the same problem.
@@ -404,7 +404,7 @@ export class TrustService {
   }
 
   /** Marks the possible matches that did not help against the question with this checksum. */
-  withFailures(matches: readonly Finding[], question: string): readonly Finding[] {
+  withFailures(matches: readonly FoundItem[], question: string): readonly FoundItem[] {
     return matches.map((match) => {
       const { band, differs, item } = match
       if (band === 'known' || differs.includes(FAILED_BEFORE)) return match

@@ -1,7 +1,7 @@
 import type { Changed, NewItem } from '../../answer/schemas/index.ts'
 import { asShared, type ItemId, leavesOf, nodeId, originId, type Steps, SwarmError } from '../../common/index.ts'
 import type { RequestContext } from '../../node/engine/context/index.ts'
-import type { Finding } from '../../swarm/router/index.ts'
+import type { FoundItem } from '../../swarm/router/index.ts'
 import type { Item, StoredRevision } from '../index.ts'
 import {
   type BuiltInItem,
@@ -19,14 +19,18 @@ import { getItem } from './versions.ts'
 
 /* Items that come with the program. They answer like those of the swarm, but are neither stored nor copied. */
 
-export const asUntried = (match: Finding): WeightedMatch => ({
+export const asUntried = (match: FoundItem): WeightedMatch => ({
   match,
   weight: match.confidence,
   band: match.band,
   verdict: builtInVerdict(match.item, undefined),
 })
 
-export const asBuiltIn = (match: Finding, builtIn: BuiltInItem, trust: TrustService | undefined): WeightedMatch => ({
+export const asBuiltIn = (
+  match: FoundItem,
+  builtIn: BuiltInItem,
+  trust: TrustService | undefined,
+): WeightedMatch => ({
   ...asUntried(match),
   verdict: builtInVerdict(builtIn.id, trust),
   builtIn,

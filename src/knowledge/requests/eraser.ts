@@ -31,6 +31,8 @@ export interface ErasedStores {
   readonly store: KnowledgeStore
   readonly search: Scrubbable
   readonly tasks: { readonly store: Pick<TaskStore, 'remove'> & StoredAnswers }
+  /** Overwrites the texts of these revisions, given by their bodies, in the log of commands. Throws if it cannot. */
+  readonly eraseRecords?: ((bodies: readonly string[]) => void) | undefined
   /** Deletes the answers that the module `memory` remembered from these items. */
   readonly eraseMemories?: ((items: readonly ItemId[], done: Done<void>) => void) | undefined
 }
@@ -154,6 +156,8 @@ export class Eraser {
       if (erased.length === 0) continue
       for (const { revision } of erased)
         for (const { item } of trust.ledger.erasures.about(revision)) this.#copied.add(item)
+      // Once the revisions are gone, nothing says which texts they had.
+      ports.eraseRecords?.(erased.map(({ revision }) => revision.body))
       const rows = erased.map(({ row }) => row)
       yield* waitFor<Collected>((done) =>
         ports.store.erase(rows, (result) => {

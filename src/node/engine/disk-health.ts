@@ -58,7 +58,7 @@ export class DiskHealth {
     }
   }
 
-  /** Records the result of a write. A failure schedules a test write, unless the database is damaged: that could pass. */
+  /** Records the result of a write. After a failure a test write follows, but not for a damaged database, where it may pass. */
   wrote(result: Result<unknown>): void {
     const mayRecover = !result.ok && result.error.code !== 'SWARM_STORE_CORRUPT'
     this.#testWriteTick = mayRecover ? this.#loop.ticks + TEST_WRITE_TICKS : Infinity

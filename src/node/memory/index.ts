@@ -1,4 +1,12 @@
-export { hasToken, type MemoryAsker, type MemoryEmbedder, MemoryService, PROBE, type Recalled } from './service.ts'
+export {
+  hasToken,
+  type MemoryAsker,
+  type MemoryEmbedder,
+  type MemoryOutbox,
+  MemoryService,
+  PROBE,
+  type Recalled,
+} from './service.ts'
 export { moveMemories } from './move.ts'
 export {
   GivenMemory,

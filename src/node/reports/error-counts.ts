@@ -3,7 +3,6 @@ import { isKnownFix } from '../../answer/items/index.ts'
 import { type Answer, count, type ResolveInput } from '../../answer/schemas/index.ts'
 import {
   ASK_AGENT,
-  BoundedMap,
   type Clock,
   DAY_MS,
   firstChars,
@@ -11,17 +10,15 @@ import {
   type ItemId,
   shortHash,
 } from '../../common/index.ts'
-import type { Journal } from '../../common/files/index.ts'
 import { redact } from '../../privacy/safety/index.ts'
 import { withoutValues } from '../../privacy/shape/index.ts'
 import { isComplaint } from '../../resolve/concepts/index.ts'
+import type { Table } from '../storage/index.ts'
 
 /* How often this node was asked about each error, by day. */
 
 /** Days of history: this week and the previous one. */
 const DAYS_KEPT = 14
-/** Maximum number of distinct errors; the least recently seen is evicted. */
-const ERRORS_MAX = 2_000
 const MESSAGE_CHARS = 200
 /**
  * Questions within this window count as one failure, because an agent's hook asks first and then the agent.
@@ -43,8 +40,8 @@ export const FORM_CHARS = 20
 /** The origin of a question that came with an API key, and so counts like one of a team project. */
 export const BY_KEY = '*'
 
-/** Maximum number of journal lines; each question adds one. */
-export const ERROR_LINES_MAX = 20_000
+/** The last occurrences of an error, which say who works on it. */
+const RECENT_MAX = 100
 
 export const CountedError = z.object({
   tool: z.string().max(60),
@@ -61,13 +58,14 @@ export const CountedError = z.object({
 })
 export type CountedError = z.output<typeof CountedError>
 
-/** A journal line saying that the command with this error passes again. */
-interface SolvedLine {
+/** Says that the command with an error passes again. */
+interface Solved {
   readonly at: number
   readonly solved: string
 }
 
-interface Line {
+/** An occurrence of an error, in the output of a command or in a question. */
+interface Occurred {
   readonly at: number
   readonly tool: string
   readonly message: string
@@ -85,12 +83,12 @@ type ErrorCount = {
   lost: Record<string, number>
   known: number
   /** `items` of the last question with a known fix. */
-  items?: Line['items']
+  items?: Occurred['items']
   last: number
   /** True while only private items have answered the error; its message may then reveal such an item. */
   isPrivate: boolean
   /** That of the last question. */
-  origin?: Line['origin']
+  origin?: Occurred['origin']
   /** True until the command passes. */
   isOpen: boolean
   /** When the error was first seen, as long as it keeps recurring without a known fix. Milliseconds since 1970. */
@@ -99,40 +97,35 @@ type ErrorCount = {
   solved?: number | undefined
 } & Pick<CountedError, 'message' | 'tool'>
 
-export type IsShared = (origin: Line['origin']) => boolean
+export type IsShared = (origin: Occurred['origin']) => boolean
 
 type Answered = Pick<Answer, 'problem' | 'verdict'> & {
   readonly fixes?: readonly Pick<Answer['fixes'][number], 'band' | 'id' | 'solution' | 'starter' | 'visibility'>[]
 }
 
-/** Counts of recurring errors, which outlive a restart. */
+export type ErrorEvent = Occurred | Solved
+
+/** Returns the hash of an event's error, which is its key in the table. */
+export const keyOfEvent = (event: ErrorEvent): string =>
+  'solved' in event ? event.solved : shortHash(`${event.tool}\n${event.message}`, FORM_CHARS)
+
+/** The part of the log of commands that counts recurring errors. */
 export class ErrorCounts {
   readonly #clock: Clock
-  readonly #journal: Pick<Journal, 'append'>
+  readonly #table: Table<ErrorEvent>
   readonly #isConfirmed: (item: ItemId) => boolean
-  /** By the hash of the error (`formOf`). */
-  readonly #errors = new BoundedMap<string, ErrorCount>(ERRORS_MAX)
 
-  constructor(clock: Clock, journal: Pick<Journal, 'append' | 'lines'>, isConfirmed: (item: ItemId) => boolean) {
+  constructor(clock: Clock, table: Table<ErrorEvent>, isConfirmed: (item: ItemId) => boolean) {
     this.#clock = clock
     this.#isConfirmed = isConfirmed
-    this.#journal = journal
-    for (const line of journal.lines) {
-      try {
-        const entry = JSON.parse(line) as Line | SolvedLine
-        if ('solved' in entry) this.#solve(entry)
-        else this.#add(entry)
-      } catch {
-        // The line was truncated by a crash.
-      }
-    }
+    this.#table = table
   }
 
   /** Counts an answered question, unless no error was found in it. */
   count({ fixes = [], problem, verdict }: Answered, origin?: string): void {
     if (problem === null || problem.message.trim() === '') return
     const known = fixes.filter(isKnownFix)
-    const line: Line = {
+    const event: Occurred = {
       at: this.#clock.now(),
       tool: problem.tool ?? '',
       message: normalise(problem.message),
@@ -141,14 +134,18 @@ export class ErrorCounts {
       ...(known.length > 0 && !known.some(({ starter }) => starter) ? { items: known.map(({ id }) => id) } : {}),
       ...(verdict === 'known' && fixes[0]?.visibility === 'private' ? { isPrivate: true } : {}),
     }
-    if (this.#add(line)) this.#journal.append(JSON.stringify(line))
+    const last = this.#countOf(this.#table.of(keyOfEvent(event), 2))
+    if (!last || event.at - last.last >= REPEAT_MS || last.origin !== origin)
+      this.#table.add(keyOfEvent(event), event)
   }
 
   /** Errors since a day. The most frequent ones since the day `current` come first. A peer gets those for which `isShared` holds, without values. */
   since(day: number, max: number, isShared?: IsShared, current = day): readonly CountedError[] {
     const countOf = ({ days }: CountedError, from: number): number =>
       Object.entries(days).reduce((sum, [at, count]) => sum + (Number(at) >= from ? count : 0), 0)
-    return [...this.#errors.values()]
+    return [...Map.groupBy(this.#table.all(), keyOfEvent).values()]
+      .flatMap((events) => this.#countOf(events) ?? [])
+      .toSorted((a, b) => a.last - b.last)
       .map((one) => ({ one, asked: countOf(one, day), lately: countOf(one, current) }))
       .filter(({ asked, one }) => asked > 0 && (!isShared || (!one.isPrivate && isShared(one.origin))))
       .toSorted((a, b) => b.lately - a.lately || b.asked - a.asked)
@@ -161,15 +158,14 @@ export class ErrorCounts {
 
   /** Records that the command that had an error passes again. */
   solved(form: string): void {
-    const line = { at: this.#clock.now(), solved: form }
-    if (this.#solve(line)) this.#journal.append(JSON.stringify(line))
+    if (this.#countOf(this.#table.of(form, 1))) this.#table.add(form, { at: this.#clock.now(), solved: form })
   }
 
   /**
    * Returns what peers may know about an error: milliseconds since each event, or null if it did not happen recently.
    */
   about(form: string, isShared?: IsShared) {
-    const found = this.#errors.get(form)
+    const found = this.#countOf(this.#table.of(form, RECENT_MAX))
     const one = !isShared || isShared(found?.origin) ? found : undefined
     const since = (at = -Infinity, msMax = DAY_MS): number | null => {
       const ms = Math.max(0, this.#clock.now() - at)
@@ -185,51 +181,49 @@ export class ErrorCounts {
     }
   }
 
-  /** Returns false for an error that is not open. */
-  #solve({ at, solved }: SolvedLine): boolean {
-    const one = this.#errors.get(solved)
-    if (!one?.isOpen) return false
-    addLostTime(one, at)
-    one.isOpen = false
-    if (one.since !== undefined) one.solved = at
-    one.since = undefined
-    return true
-  }
-
-  /** Returns false for a repeated question. */
-  #add({ at, isPrivate, items, known, message, origin, tool }: Line): boolean {
-    const form = shortHash(`${tool}\n${message}`, FORM_CHARS)
-    const one: ErrorCount = this.#errors.get(form) ?? {
-      tool,
-      message,
-      days: {},
-      lost: {},
-      known: 0,
-      last: -Infinity,
-      isPrivate: true,
-      isOpen: false,
-    }
-    if (at - one.last < REPEAT_MS && one.origin === origin) return false
-    one.origin = origin
-    const day = dayOf(at)
+  /** Returns the count of one error after its events; undefined if it has not occurred among them. */
+  #countOf(events: readonly ErrorEvent[]): ErrorCount | undefined {
+    let one: ErrorCount | undefined
+    for (const event of events)
+      if (!('solved' in event)) one = withOccurrence(one, event)
+      else if (one?.isOpen) one = withSuccess(one, event)
     const oldest = dayOf(this.#clock.now()) - DAYS_KEPT
     const recent = (days: Record<string, number>): Record<string, number> =>
-      Object.fromEntries(Object.entries(days).filter(([other]) => Number(other) > oldest))
-    one.days = recent(one.days)
-    one.lost = recent(one.lost)
-    if (one.isOpen && at - one.last <= PAUSE_MS_MAX) addLostTime(one, at)
-    one.isOpen = true
-    const isNew = one.since === undefined || at - one.last >= WORKING_MS_MAX
-    one.since = known ? undefined : isNew ? at : one.since
-    one.solved = undefined
-    if (day > oldest) one.days[day] = (one.days[day] ?? 0) + 1
-    one.known += Number(known)
-    if (known) one.items = items
-    one.isPrivate &&= isPrivate === true
-    one.last = at
-    // The map is in the order of the last question.
-    this.#errors.set(form, one)
-    return true
+      Object.fromEntries(Object.entries(days).filter(([day]) => Number(day) > oldest))
+    return one && { ...one, days: recent(one.days), lost: recent(one.lost) }
+  }
+}
+
+function withSuccess(one: ErrorCount, { at }: Solved): ErrorCount {
+  addLostTime(one, at)
+  return { ...one, isOpen: false, solved: one.since === undefined ? undefined : at, since: undefined }
+}
+
+function withOccurrence(before: ErrorCount | undefined, event: Occurred): ErrorCount {
+  const { at, isPrivate, items, known, message, origin, tool } = event
+  const one: ErrorCount = before ?? {
+    tool,
+    message,
+    days: {},
+    lost: {},
+    known: 0,
+    last: -Infinity,
+    isPrivate: true,
+    isOpen: false,
+  }
+  if (one.isOpen && at - one.last <= PAUSE_MS_MAX) addLostTime(one, at)
+  one.days[dayOf(at)] = (one.days[dayOf(at)] ?? 0) + 1
+  const isNew = one.since === undefined || at - one.last >= WORKING_MS_MAX
+  return {
+    ...one,
+    origin,
+    isOpen: true,
+    since: known ? undefined : isNew ? at : one.since,
+    solved: undefined,
+    known: one.known + Number(known),
+    items: known ? items : one.items,
+    isPrivate: one.isPrivate && isPrivate === true,
+    last: at,
   }
 }
 

@@ -1,5 +1,14 @@
 export { AwaitedFixes } from './awaited-fixes.ts'
-export { BY_KEY, dayOf, ERROR_LINES_MAX, ErrorCounts, formOf, isFailure, sharedMessage } from './error-counts.ts'
+export {
+  BY_KEY,
+  dayOf,
+  ErrorCounts,
+  type ErrorEvent,
+  keyOfEvent,
+  formOf,
+  isFailure,
+  sharedMessage,
+} from './error-counts.ts'
 export { isOutdated, type QuestionRecorder, withMemory } from './question-recorder.ts'
 export { CHANGES_MAX, type NodeReport, type ReportPeers, Reports } from './reports.ts'
 export {
@@ -12,7 +21,6 @@ export {
   tallies,
   tally,
   Traffic,
-  TRAFFIC_LINES_MAX,
   type TrafficStep,
   TrafficTally,
   withinMs,

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { z } from 'zod'
 import type { Folders } from '../../agents/folders/index.ts'
 import { type Answer, count } from '../../answer/schemas/index.ts'
-import type { Capture } from '../../capture/index.ts'
+import type { Captures } from '../../capture/index.ts'
 import { KEY_CHARS, packagesHash, type Runs, type Upgrades, withoutPackages } from '../../capture/runs/index.ts'
 import {
   ago,
@@ -152,7 +152,7 @@ interface ReportParts {
   readonly clock: Clock
   readonly traffic: Pick<Traffic, 'steps'>
   readonly errors: Pick<ErrorCounts, 'about' | 'since'>
-  readonly capture: Pick<Capture, 'repairs'>
+  readonly captures: Pick<Captures, 'repairs'>
   readonly runs: Pick<Runs, 'of'>
   readonly upgrades: Pick<Upgrades, 'of'>
   readonly folders: Pick<Folders, 'answer'>
@@ -294,13 +294,13 @@ export class Reports {
   }
 
   /**
-   * If an answer has no known fix, adds which node solved the error or is working on it; if it has no fix at all, also
+   * If an answer has no known fix, returns which node solved the error or is working on it; if it has no fix at all, also
    * how many other nodes saw it. No node is named for a generic message, which may have had a different cause there.
    */
-  async withElsewhere(answer: Answer, origin: string | undefined, msMax = ELSEWHERE_MS_MAX): Promise<Answer> {
+  async elsewhere(answer: Answer, origin: string | undefined): Promise<Pick<Answer, 'elsewhere' | 'lease'>> {
     const { problem, verdict } = answer
-    if (verdict === 'known' || !problem || !this.#parts.isSharing || !this.#sharedOrigins()(origin)) return answer
-    const [own, ...others] = await this.#askAbout(formOf(problem), msMax)
+    if (verdict === 'known' || !problem || !this.#parts.isSharing || !this.#sharedOrigins()(origin)) return {}
+    const [own, ...others] = await this.#askAbout(formOf(problem))
     const ages = others.flatMap(({ reply }) => reply?.agoMs ?? [])
     const elsewhere = { nodes: ages.length, ago_s: Math.round(Math.min(...ages) / 1_000) }
     // A node that solved the error may have shared the fix that is shown as unconfirmed.
@@ -309,7 +309,6 @@ export class Reports {
     const lease =
       hasManyCauses(problem) || isAnswered ? undefined : leaseOf(others, own?.reply?.metMs ?? 0, hasShared)
     return {
-      ...answer,
       ...(verdict === 'nothing' && ages.length > 0 ? { elsewhere } : {}),
       ...(lease ? { lease } : {}),
     }
@@ -331,11 +330,11 @@ export class Reports {
   }
 
   /** Asks all nodes about an error. Over the limit it returns their recent replies about the same error, or none. */
-  async #askAbout(form: string, msMax: number): Promise<AskedReports> {
+  async #askAbout(form: string): Promise<AskedReports> {
     const { clock, peers } = this.#parts
     const now = clock.now()
     if (this.#messages.take('all', peers.list().length).ok) {
-      const all = this.all('asked', { form }, msMax)
+      const all = this.all('asked', { form }, ELSEWHERE_MS_MAX)
       this.#asked.set(form, { at: now, all })
       return all
     }
@@ -352,11 +351,11 @@ export class Reports {
   }
 
   #week(days: number, isShared: IsShared | undefined): ReportReply<'week'> {
-    const { capture, clock, errors } = this.#parts
+    const { captures, clock, errors } = this.#parts
     const today = dayOf(clock.now())
     // Includes the previous period, which shows whether an error is rising.
     const counted = errors.since(today - 2 * days + 1, ERRORS_MAX, isShared, today - days + 1)
-    const { known, own } = capture.repairs(clock.now() - days * DAY_MS, isShared)
+    const { known, own } = captures.repairs(clock.now() - days * DAY_MS, isShared)
     return {
       errors: counted.map((one) => ({ ...one, days: { ...one.days }, lost: { ...one.lost } })),
       repairs: { known: known.slice(-REPAIRS_MAX), own: own.slice(-REPAIRS_MAX) },

@@ -1,17 +1,15 @@
 import { z } from 'zod'
 import { verdictOf } from '../../answer/items/index.ts'
 import { type Answer, count, type DeepReadonly, type GuideAnswer, list } from '../../answer/schemas/index.ts'
-import { type Clock, firstChars, lazily, oneLine, readJson, SwarmError } from '../../common/index.ts'
-import type { Journal } from '../../common/files/index.ts'
+import { type Clock, firstChars, lazily, oneLine, SwarmError } from '../../common/index.ts'
 import { redactOutput } from '../../privacy/safety/index.ts'
+import type { Table } from '../storage/index.ts'
 
 /** Kinds of requests that are counted separately; all others count as `other`. */
 export const KINDS = ['resolve', 'guide', 'share', 'outcome', 'other'] as const
 export type TrafficKind = (typeof KINDS)[number]
 export const QUESTION_KINDS = ['resolve', 'guide'] as const
 
-/** Requests whose counts survive a restart: a day of a busy machine, in less than a megabyte. */
-export const TRAFFIC_LINES_MAX = 20_000
 /** Characters of a question that are redacted, and those that are then shown. */
 const QUESTION_CHARS = { read: 2_000, shown: 200 }
 
@@ -52,7 +50,7 @@ export interface TrafficStep {
 }
 
 const Result = z.enum(['known', 'possible', 'nothing', 'done', 'failed'])
-/** A line of the journal: a request's end, kind, milliseconds and result. */
+/** A stored request: its end, kind, milliseconds and result. */
 const Counted = z.tuple([z.number(), z.enum(KINDS), z.number(), Result])
 type Counted = z.output<typeof Counted>
 
@@ -89,14 +87,14 @@ export class Traffic {
   /** The last requests, newest first. */
   recent: readonly RecentRequest[] = []
   readonly #clock: Clock
-  readonly #journal: Pick<Journal, 'append'> | undefined
+  readonly #table: Table<unknown> | undefined
   #minutes: TrafficStep[] = []
 
-  constructor(clock: Clock, journal?: Pick<Journal, 'append' | 'lines'>) {
+  constructor(clock: Clock, table?: Table<unknown>) {
     this.#clock = clock
-    this.#journal = journal
-    for (const line of journal?.lines ?? []) {
-      const counted = Counted.safeParse(readJson(line)).data
+    this.#table = table
+    for (const stored of table?.all() ?? []) {
+      const counted = Counted.safeParse(stored).data
       if (counted) addOne(this.#minuteOf(counted[0]).kinds, counted)
     }
   }
@@ -127,12 +125,17 @@ export class Traffic {
     addOne(this.total, counted)
     if (kind === 'other') return
     addOne(this.#minuteOf(at).kinds, counted)
-    this.#journal?.append(JSON.stringify(counted))
+    this.#table?.add('', counted)
     const { nodes = [], problem } = ((reply && 'resolve' in reply ? reply.resolve : reply) ?? {}) as Partial<Answer>
     const code = error instanceof SwarmError ? error.code : (problem?.code ?? null)
     const one = { at, kind, ms: Math.round(ms), result, tool: problem?.tool ?? null, code, nodes }
     const asked = asker && { asker: redactedLater(asker, problem?.message) }
     this.recent = [{ ...one, ...asked }, ...this.recent.slice(0, RECENT_MAX - 1)]
+  }
+
+  /** Forgets the recent requests whose question has an erased text. */
+  erase(isErased: (text: string) => boolean): void {
+    this.recent = this.recent.filter(({ asker }) => !isErased(asker?.().text ?? ''))
   }
 
   /** Returns the last `minutes` in steps of `stepMinutes`, oldest first, including empty ones. */

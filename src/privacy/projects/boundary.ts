@@ -26,7 +26,7 @@ import { searchRepository } from './tracked.ts'
 /* Decides what leaves this machine of what no person typed: only from a team project, and only its shape. */
 
 /** Where something happened. */
-export interface Place {
+export interface WorkPlace {
   /** The folder of the command, and then any others whose project file applies. */
   readonly folders: readonly string[]
   /** The caller's variables keep everything on this machine. */
@@ -80,7 +80,7 @@ export class Boundary {
   }
 
   /** Returns the project whose standing decides about a place; undefined if nothing of it may ever leave. */
-  async projectOf({ folders, isKept, isTyped }: Place): Promise<string | undefined> {
+  async projectOf({ folders, isKept, isTyped }: WorkPlace): Promise<string | undefined> {
     const [folder] = folders
     if (folder === undefined || isKept || readProjectSettings(folders).keptBy !== undefined) return undefined
     return this.#parts.projects[isTyped ? 'nameOf' : 'visit'](folder)
@@ -94,7 +94,7 @@ export class Boundary {
   }
 
   /** Saves a captured fix, or what an agent wrote: as its shape if it may ever leave, else whole and private. */
-  async save(given: NewItem, place: Place): Promise<Saved> {
+  async save(given: NewItem, place: WorkPlace): Promise<Saved> {
     const { ask, patched, projects } = this.#parts
     const project = await this.projectOf(place)
     const visibility = narrowest([
@@ -120,7 +120,7 @@ export class Boundary {
    * Changes a captured fix: the item gets the shape of the change, and its addition the rest. Outcomes keep counting.
    * Returns the words that other nodes do not get; undefined if the item is gone.
    */
-  async amend(id: ItemId, change: Amendment, place: Place): Promise<Pick<Saved, 'withheld'> | undefined> {
+  async amend(id: ItemId, change: Amendment, place: WorkPlace): Promise<Pick<Saved, 'withheld'> | undefined> {
     const { ask, ownItems } = this.#parts
     await ask('reshape', id)
     const item = await ask('get', id).catch(unlessMissing)
@@ -137,7 +137,7 @@ export class Boundary {
     return { withheld }
   }
 
-  async #shapeOfChange(change: Amendment, { error, solution }: Pick<Item, 'error' | 'solution'>, place: Place) {
+  async #shapeOfChange(change: Amendment, { error, solution }: Pick<Item, 'error' | 'solution'>, place: WorkPlace) {
     const { origin, ...texts } = change
     const { commands, patch, verify } = solution ?? {}
     // The files of a pushed commit are those of the repository, but its words may repeat a value.
@@ -157,7 +157,7 @@ export class Boundary {
   }
 
   /** Returns undefined if a captured edit is not of this repository. */
-  async #shapeOf(item: NewItem, place: Place) {
+  async #shapeOf(item: NewItem, place: WorkPlace) {
     if (item.patch !== undefined && item.source !== 'agent' && !item.origin?.files) return undefined
     const { error, fields, withheld } = await this.withoutValues(item, place, item.source === 'agent')
     const action = item.patch === undefined ? fields.action : fields.action?.replace(' as in the patch', '')
@@ -176,7 +176,7 @@ export class Boundary {
   /** Returns the shape of some texts. `isByAgent`: their author may repeat the values of this project's last failures. */
   withoutValues<Texts extends object>(
     texts: Texts & { readonly error?: string | undefined },
-    place: Place,
+    place: WorkPlace,
     isByAgent = true,
   ) {
     const root = findRoot(place.folders[0] ?? '')
@@ -185,7 +185,7 @@ export class Boundary {
   }
 
   /** Records an outcome that was observed, or that an agent reports. Outside a team project it counts only here. */
-  async report(given: OutcomeInput, place: Place): Promise<RequestMap['outcome']['reply']> {
+  async report(given: OutcomeInput, place: WorkPlace): Promise<RequestMap['outcome']['reply']> {
     const { ask, projects } = this.#parts
     const [folder] = place.folders
     const outcome = { project: folder && (await projects.nameOf(folder)), ...given }
@@ -195,7 +195,7 @@ export class Boundary {
     return ask('outcome', { ...outcome, ...fields, isAutomatic: true })
   }
 
-  async isTeam(place: Place): Promise<boolean> {
+  async isTeam(place: WorkPlace): Promise<boolean> {
     const project = await this.projectOf(place)
     return project !== undefined && this.#parts.projects.isTeam(project)
   }

@@ -1,4 +1,4 @@
-export { Boundary, type Place } from './boundary.ts'
+export { Boundary, type WorkPlace } from './boundary.ts'
 export { Colleagues, Workers } from './colleagues.ts'
 export { locateOrigin } from './origin.ts'
 export { keptByFile, Projects, ProjectView } from './projects.ts'

@@ -45,10 +45,11 @@ export type ProjectView = z.output<typeof ProjectView>
 type Verdict = Pick<ProjectView, 'reason' | 'team' | 'why'>
 
 export interface ProjectParts {
+  /** The file that has the list. */
   readonly file: string
-  /** Its text; empty if it is missing. */
+  /** The list as JSON; empty if there is none. */
   readonly stored: string
-  /** Writes the file, or throws. */
+  /** Saves the list, or throws. */
   readonly write: (text: string) => void
   readonly swarm: string
   /** Returns the swarm setting `projects`. */

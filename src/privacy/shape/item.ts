@@ -14,11 +14,11 @@ export interface Shapeable {
   readonly tags?: readonly string[] | undefined
   readonly avoid?: readonly { readonly tried: string }[] | undefined
   readonly patch?: string | undefined
-  readonly origin?: Origin | undefined
+  readonly origin?: ShapedOrigin | undefined
   readonly installed?: Readonly<Record<string, string>> | undefined
 }
 
-interface Origin {
+interface ShapedOrigin {
   readonly folder?: string | undefined
   readonly files?: readonly string[] | undefined
 }
@@ -85,7 +85,7 @@ export function shapeOfItem<Item extends Shapeable>(
 }
 
 /** Leaves out the paths that the repository does not have. They count as values. */
-function shapeOfOrigin({ files, folder, ...rest }: Origin, filter: Filter): Origin {
+function shapeOfOrigin({ files, folder, ...rest }: ShapedOrigin, filter: Filter): ShapedOrigin {
   const hidden = [folder ?? '.', ...(files ?? [])].filter((path) => path !== '.' && filter.path(path) !== path)
   for (const path of hidden) filter.remove(path)
   return {

@@ -1,4 +1,4 @@
-export { addOrigins } from './answers.ts'
+export { addOrigins, type CloneOf } from './answers.ts'
 export { filesIn } from './changes.ts'
 export { FOLDER_CHECK, hasGround } from './folder-check.ts'
 export { describeDistanceFromDefault } from './history.ts'

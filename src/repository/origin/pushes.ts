@@ -45,7 +45,7 @@ const COPIES_MAX = 5
 interface PushesParts {
   readonly ask: Ask
   readonly clock: Clock
-  /** The text of the file with the watched fixes. */
+  /** The watched fixes, as JSON. */
   readonly stored: string
   readonly write: (text: string) => void
   /** Gives a fix its commit. */

@@ -1,9 +1,8 @@
-import { answerFromPages, CHECKOUT_PROJECT, type PageFix } from '../../answer/items/index.ts'
-import type { Answer, ResolveInput } from '../../answer/schemas/index.ts'
+import { CHECKOUT_PROJECT, type PageFix } from '../../answer/items/index.ts'
+import type { Answer } from '../../answer/schemas/index.ts'
 import { type ItemId, itemId, RecentMap, shortHash } from '../../common/index.ts'
-import { Item, Origin, type Solution } from '../../knowledge/index.ts'
+import { Item, Origin } from '../../knowledge/index.ts'
 import { draftItem } from '../../knowledge/items/index.ts'
-import type { Ask } from '../../node/engine/index.ts'
 import { openPreparedSearch, type PreparedSearch, prepareSearch } from '../../node/storage/index.ts'
 import { type SearchDocument, toDocument } from '../../resolve/index.ts'
 import { type ExportedPage, isPageOf, type ItemContent, itemsOfPage, readItemPage } from '../markdown/index.ts'
@@ -42,33 +41,25 @@ function indexOf(fixes: ReadonlyMap<string, IndexedFix>): PreparedSearch {
 /** Returns an item of the node; undefined if it has none. */
 export type ItemOf = (id: ItemId) => Promise<ItemContent | undefined>
 
-export const itemsOf =
-  (ask: Ask): ItemOf =>
-  async (id) => {
-    const item = await ask('get', id).catch(() => undefined)
-    return item?.newer ? undefined : item
-  }
-
-/** Completes an answer with the fixes on the pages of the asker's checkout. */
-export async function addPageFixes(
-  answering: Answer | Promise<Answer>,
-  input: ResolveInput,
-  itemOf?: ItemOf,
-): Promise<Answer> {
-  const answer = await answering
-  // A hook that has no fix to tell waits for all pages. If that takes too long, its answer comes with the next event.
-  const all = await reader.read(answer.verdict === 'known' ? input : { folder: input.folder })
-  if (all.length === 0) return answer
-  const fixes = new Map(all.slice(0, FIXES_MAX).map((one) => [one.id, one]))
-  const shown = [answer, ...(answer.also ?? [])].flatMap((one) => one.fixes)
-  const isSame = new Map<ItemId, boolean>()
-  for (const { item, page } of fixes.values()) {
-    const fix = shown.find(({ id }) => id === page?.id)
-    if (!page || !(fix ?? answer.avoid?.some((one) => one.item === page.id))) continue
-    // The node of another machine gives only its answer, in which a fix may be adapted.
-    const content = (await itemOf?.(page.id)) ?? { ...item, ...(fix && { solution: fix.solution as Solution }) }
-    isSame.set(page.id, isPageOf(page, content))
-  }
+/** Returns the fixes on the pages of the checkout around a folder, and their search. */
+export async function readPageFixes(folder: string | undefined) {
+  const fixes = new Map((await reader.read(folder)).slice(0, FIXES_MAX).map((one) => [one.id, one]))
   const find: PreparedSearch['find'] = (query) => indexOf(fixes).find(query)
-  return answerFromPages(answer, input, { fixes, find, isSame, check: FOLDER_CHECK })
+  return { fixes, find, check: FOLDER_CHECK }
+}
+
+/** Returns the items of an answer that have a page, and whether it says the same. */
+export async function compareWithPages(
+  answer: Answer,
+  { fixes }: Awaited<ReturnType<typeof readPageFixes>>,
+  itemOf: ItemOf | undefined,
+): Promise<ReadonlyMap<ItemId | undefined, boolean>> {
+  const shown = [answer, ...(answer.also ?? [])].flatMap((one) => one.fixes)
+  const named = new Set([...shown.map(({ id }) => id), ...(answer.avoid ?? []).map(({ item }) => item)])
+  const isSame = new Map<ItemId, boolean>()
+  for (const { page } of fixes.values()) {
+    const item = page && named.has(page.id) && (await itemOf?.(page.id))
+    if (item) isSame.set(page.id, isPageOf(page, item))
+  }
+  return isSame
 }

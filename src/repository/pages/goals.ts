@@ -33,14 +33,14 @@ const reader = new PageReader(sectionsOf)
 
 /** Returns the passage of the asker's checkout that is about a goal. The page of the item `shown` would repeat it. */
 export async function findPage(input: GuideInput, shown?: ItemId): Promise<GuideAnswer['page']> {
-  const sections = (await reader.read(input)).filter(({ page }) => !page || page.id !== shown)
+  const sections = (await reader.read(input.folder)).filter(({ page }) => !page || page.id !== shown)
   const best = bestSection(readGoal({ goal: input.goal ?? '', stack: input.stack ?? [] }), sections)
   return best && shownPage(best.section, best.at, best.isSure)
 }
 
 /** Returns the page of a guide in the asker's checkout, if it says something else than the guide. */
 export async function findEditedPage(id: ItemId, input: GuideInput, itemOf: ItemOf): Promise<GuideAnswer['page']> {
-  const section = (await reader.read(input)).find(({ page }) => page?.id === id)
+  const section = (await reader.read(input.folder)).find(({ page }) => page?.id === id)
   const item = section && (await itemOf(id))
   return section?.page && item && !isPageOf(section.page, item) ? shownPage(section, 0, true) : undefined
 }

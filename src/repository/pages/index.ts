@@ -1,4 +1,4 @@
-export { addPageFixes, itemsOf } from './errors.ts'
+export { compareWithPages, type ItemOf, readPageFixes } from './errors.ts'
 export { findPages } from './files.ts'
 export { findEditedPage, findPage } from './goals.ts'
 export { readPage } from './read.ts'

@@ -1,2 +1,1 @@
-export { CHECK_LINES_MAX, Checks } from './checks.ts'
 export { Precedents } from './precedents.ts'

@@ -2,11 +2,11 @@ import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/p
 import { join } from 'node:path'
 import { deserialize, serialize } from 'node:v8'
 import { DAY_MS, RecentMap, shortHash } from '../../common/index.ts'
-import { draftPath, relativePath } from '../../common/files/index.ts'
+import { draftPath } from '../../common/files/index.ts'
 import { findMainFolder, findRoot } from '../index.ts'
 import { runGit } from '../git.ts'
 import { readHead } from '../history.ts'
-import type { Checks } from './checks.ts'
+import { checksAmong, type PassedCommand } from './checks.ts'
 import { readView, type StoredIndex, type View } from './history.ts'
 import { addLines, type Precedent, precedentIn } from './precedent.ts'
 
@@ -25,7 +25,8 @@ const VERSION = 1
 interface Parts {
   /** Holds the indexes. They can be deleted at any time. */
   readonly folder: string
-  readonly checks?: Checks
+  /** Returns the commands that passed in a clone, the newest first. */
+  readonly passedIn?: (clone: string) => readonly PassedCommand[]
   /** Returns the team projects that are cloned on this machine. */
   readonly clones: () => readonly { readonly name: string; readonly folder: string }[]
 }
@@ -57,7 +58,8 @@ export class Precedents {
       addLines(root, found),
       closest ? runGit(root, ['rev-parse', `${closest.id}^@`]) : '',
     ])
-    return { ...precedent, checks: this.#parts.checks?.of(findMainFolder(root), parents.match(/\w+/g) ?? []) ?? [] }
+    const passed = this.#parts.passedIn?.(findMainFolder(root)) ?? []
+    return { ...precedent, checks: checksAmong(passed, parents.match(/\w+/g) ?? []) }
   }
 
   /** Returns a strong precedent of another team project on this machine. */
@@ -93,18 +95,6 @@ export class Precedents {
   /** Waits until the indexes are on disk. */
   saved(): Promise<void> {
     return this.#writing
-  }
-
-  /** Records a command that has passed, which may be a check of later guides. */
-  async passed(ran: { readonly command: string; readonly cwd: string }): Promise<void> {
-    const root = findRoot(ran.cwd)
-    const commit = await readHead(root)
-    this.#parts.checks?.add({
-      root: findMainFolder(root),
-      folder: relativePath(root, ran.cwd),
-      command: ran.command,
-      commit,
-    })
   }
 
   async #extend(

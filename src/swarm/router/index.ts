@@ -1,6 +1,6 @@
 export {
   type ErrorQuestion,
-  type Finding,
+  type FoundItem,
   type GuideQuestion,
   type RouterMessage,
   routerMessages,

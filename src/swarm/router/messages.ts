@@ -22,7 +22,7 @@ const FoundOnWire = z.object({
   differs: reasons,
 })
 /** `confidence`: how likely the item is the answer. Equal on every node. */
-export type Finding = Readonly<
+export type FoundItem = Readonly<
   Omit<z.infer<typeof FoundOnWire>, 'why' | 'differs'> & Record<'why' | 'differs', readonly string[]>
 >
 

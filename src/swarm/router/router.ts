@@ -17,7 +17,7 @@ import {
 } from '../../common/index.ts'
 import { type Outbound, plain, redact, suspicionsIn } from '../../privacy/safety/index.ts'
 import {
-  type Finding,
+  type FoundItem,
   FINDINGS_MAX,
   type PeerLoad,
   type PeerQuestion,
@@ -86,11 +86,11 @@ export interface NodeResult {
   readonly node: NodeId
   /** Milliseconds from question to answer. */
   readonly ms: number
-  readonly found: readonly Finding[]
+  readonly found: readonly FoundItem[]
 }
 
 export interface LookedUp {
-  readonly matches: readonly Finding[]
+  readonly matches: readonly FoundItem[]
   /** The nodes that searched. */
   readonly by: readonly NodeResult[]
 }
@@ -118,7 +118,7 @@ export interface RouterParts {
   readonly send: (to: NodeId, message: RouterMessage) => void
   readonly warn: (text: string) => void
   /** Searches this node's copy on behalf of a peer. */
-  readonly search: (question: PeerQuestion, done: Done<readonly Finding[]>) => void
+  readonly search: (question: PeerQuestion, done: Done<readonly FoundItem[]>) => void
   /** Passes a peer's call to a module of this node. */
   readonly serve: ((call: ModuleCall) => void) | undefined
 }
@@ -283,18 +283,18 @@ export class Router {
   /* Questions of this node. */
 
   /** Looks up a question; identical concurrent ones share the work. `search` searches this node's copy. */
-  lookUp(question: LookUp, search: () => Steps<readonly Finding[]>): Steps<LookedUp> {
+  lookUp(question: LookUp, search: () => Steps<readonly FoundItem[]>): Steps<LookedUp> {
     if (this.#lookUps.isUnderWay(question.key)) this.#counts.shared += 1
     return this.#lookUps.once(question.key, () => this.#lookUpNow(question, search))
   }
 
-  *#lookUpNow(question: LookUp, search: () => Steps<readonly Finding[]>): Steps<LookedUp> {
+  *#lookUpNow(question: LookUp, search: () => Steps<readonly FoundItem[]>): Steps<LookedUp> {
     const by = yield* this.#searchAll(question, search)
     return { by, matches: fuse(by.map((part) => (part.node === this.#parts.self ? part : sanitised(part)))) }
   }
 
   /** Searches locally; a gateway asks a peer first. If no known fix is found, asks additional nodes. */
-  *#searchAll(question: LookUp, search: () => Steps<readonly Finding[]>): Steps<readonly NodeResult[]> {
+  *#searchAll(question: LookUp, search: () => Steps<readonly FoundItem[]>): Steps<readonly NodeResult[]> {
     const mayAsk = question.input !== null && this.#parts.questions === 'redacted'
     const isAskedFirst = mayAsk && this.#parts.role === 'gateway'
     const parts: NodeResult[] = isAskedFirst ? yield* this.#askOne(question) : []
@@ -529,7 +529,7 @@ export class Router {
         ? serve({ from, module: about, input, done })
         : done(failed(new SwarmError('SWARM_NO_NODE', about)))
     }
-    const done = end<readonly Finding[]>((found) => ({ found: found.slice(0, FINDINGS_MAX).map(onWire) }))
+    const done = end<readonly FoundItem[]>((found) => ({ found: found.slice(0, FINDINGS_MAX).map(onWire) }))
     const question = readQuestion(about, input)
     if (question.ok) search(question.value, done)
     else done(question)
@@ -548,8 +548,8 @@ const RANK_CONSTANT = 60
  * Merges the results of several nodes by reciprocal rank fusion (Cormack, Clarke & Büttcher 2009). Each item appears
  * once, as the most confident node reported it; known fixes come first.
  */
-export function fuse(parts: readonly NodeResult[]): readonly Finding[] {
-  const all = new Map<ItemId, { readonly surest: Finding; readonly score: number }>()
+export function fuse(parts: readonly NodeResult[]): readonly FoundItem[] {
+  const all = new Map<ItemId, { readonly surest: FoundItem; readonly score: number }>()
   for (const { found } of parts.toSorted((a, b) => (a.node < b.node ? -1 : 1)))
     for (const [rank, finding] of found.entries()) {
       const { score = 0, surest = finding } = all.get(finding.item) ?? {}
@@ -583,7 +583,7 @@ const safeReason = remembering(
   { charsMax: REASON_CHARS_MAX, totalMax: 20_000 },
 )
 
-const onWire = ({ band, confidence, differs, item, level, why }: Finding) => ({
+const onWire = ({ band, confidence, differs, item, level, why }: FoundItem) => ({
   item,
   level,
   confidence,

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
-import { Capture, History } from '../../../src/capture/index.ts'
+import { Capture } from '../../../src/capture/index.ts'
 import { captureParts } from '../../support/boundary.ts'
 import { longTest } from '../../support/effort.ts'
 import { gatewayBench, HandClock } from '../../support/gateway.ts'
@@ -27,7 +27,6 @@ function bench(t: TestContext) {
       return { id: 'k_1' }
     }),
     snapshots: new Snapshots(join(root, '.git', 'snapshots')),
-    history: new History({ lines: [], append: () => {}, close: async () => {} }),
     clock: new HandClock(),
     modeOf: async () => 'on',
   })

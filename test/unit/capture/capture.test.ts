@@ -1,21 +1,20 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { globSync, mkdirSync, mkdtempSync, readFileSync, statSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
+import { globSync, mkdirSync, mkdtempSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { DAY_MS } from '../../../src/common/index.ts'
 import { test, type TestContext } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
-import { Capture, type CaptureMode, History, redactedHistoryLine } from '../../../src/capture/index.ts'
-import { openJournal } from '../../../src/common/files/index.ts'
+import { Capture, type CaptureMode, Captures } from '../../../src/capture/index.ts'
 import type { Answer } from '../../../src/answer/schemas/index.ts'
 import { captureParts } from '../../support/boundary.ts'
 import { until } from '../../support/cli.ts'
 import { HandClock } from '../../support/gateway.ts'
 import { longTest } from '../../support/effort.ts'
-import { scratch } from '../../support/storage.ts'
 import { Snapshots } from '../../../src/repository/snapshots/store.ts'
+import { localTable } from '../../support/local.ts'
 
 interface Call {
   readonly kind: string
@@ -49,8 +48,7 @@ function bench(
   // Ahead of the change times of files, which a test cannot set.
   clock.time = Date.UTC(new Date().getUTCFullYear() + 2, 0)
   const calls: Call[] = []
-  const lines: string[] = []
-  const journal = { lines, append: (line: string) => void lines.push(line), close: async () => {} }
+  const captures = new Captures(localTable('captures'))
   const workspace = new Snapshots(join(folder, 'git'))
   const open = (): Capture =>
     new Capture({
@@ -59,8 +57,8 @@ function bench(
         calls.push({ kind, input })
         return { id: ITEM, duplicate: false, visibility: input['visibility'] ?? 'swarm' }
       }),
+      captures,
       snapshots: workspace,
-      history: new History(journal),
       clock,
       modeOf: async (one) => (one === join(cwd, 'off') ? 'off' : mode),
     })
@@ -75,7 +73,7 @@ function bench(
     utimesSync(join(cwd, name), (at ?? clock.now()) / 1000, (at ?? clock.now()) / 1000)
   }
   const shared = (): Call['input'] | undefined => calls.find(({ kind }) => kind === 'share')?.input
-  return { calls, capture: open(), clock, cwd, lines, open, ran, shared, write }
+  return { calls, capture: open(), captures, clock, cwd, open, ran, shared, write }
 }
 
 test('commands between a failure and its success are kept as a verified fix', async (t) => {
@@ -474,7 +472,7 @@ test('nothing is saved if the cause is unclear, and the reason is recorded', asy
   assert.equal(shared(), undefined)
 })
 
-test('nothing is saved if a session of another agent ran a command in between', async (t) => {
+test('if a session of another agent ran a command in between, nothing is saved, and the lesson is asked for', async (t) => {
   const { capture, ran } = bench(t)
   const keptAfter = async (other: string | undefined): Promise<string | undefined> => {
     await capture.failed({ ...ran('make'), session: 'a' }, 'Error', answer())
@@ -482,7 +480,7 @@ test('nothing is saved if a session of another agent ran a command in between', 
     await capture.passed({ ...ran('make keys'), session: 'a' })
     return (await capture.passed({ ...ran('make'), session: 'a' }))?.text
   }
-  assert.equal(await keptAfter('b'), undefined)
+  assert.match((await keptAfter('b')) ?? '', /cannot tell what fixed `make`.*add_lesson/)
   assert.match((await keptAfter(undefined)) ?? '', /kept what fixed/, 'a person may help')
 })
 
@@ -813,7 +811,7 @@ test('a known fix gets its outcome if the record of the session cannot be read',
 })
 
 test('a known fix without commands gets its outcome, and counts as a repair, if its edit was the only change', async (t) => {
-  const { calls, capture, ran, write } = bench(t)
+  const { calls, capture, captures, ran, write } = bench(t)
   const solution = { action: 'Add `"type": "module"` in package.json.' }
   write('package.json', '{\n  "name": "shop"\n}\n')
   await capture.failed(ran('npm test'), 'Error', answer('it is broken', [{ id: ITEM, band: 'known', solution }]))
@@ -823,7 +821,7 @@ test('a known fix without commands gets its outcome, and counts as a repair, if 
     calls.map(({ input, kind }) => [kind, input['item'], input['result']]),
     [['outcome', ITEM, 'worked']],
   )
-  assert.equal(capture.repairs(0).known.length, 1)
+  assert.equal(captures.repairs(0).known.length, 1)
 })
 
 longTest('the edit of a known fix gets no outcome if the same error came after it', async (t) => {
@@ -936,19 +934,4 @@ test('a known Maven dependency gets its outcome when it is written on several li
     calls.map(({ input, kind }) => [kind, input['result']]),
     [['outcome', 'worked']],
   )
-})
-test('passwords in the history of an earlier version are removed from its files', async (t) => {
-  const { cwd, lines } = bench(t)
-  const login = 'PGPASSWORD=hunter2x'
-  for (const entry of [
-    { command: `${login} migrate`, instead: `${login} npx migrate` },
-    { command: `${login} seed`, fixed: `\`export ${login}\`, \`export TOKEN=$TOKEN\`` },
-  ])
-    lines.push(JSON.stringify({ root: cwd, at: 1, problem: 'refused', ...entry }))
-  const file = join(scratch(t), 'history.jsonl')
-  writeFileSync(`${file}.old`, lines.splice(0).join('\n'))
-  writeFileSync(file, `{"root":"/blog","passed":"${login} migrate"}\n{"command":"${login} torn`)
-  const journal = await openJournal({ file, linesMax: 9, migrate: redactedHistoryLine, onTrouble: assert.fail })
-  for (const path of [file, `${file}.old`]) assert.doesNotMatch(readFileSync(path, 'utf8'), /hunter/)
-  assert.match(journal.lines.join(), /<secret>`, `export TOKEN=\$TOKEN`/)
 })

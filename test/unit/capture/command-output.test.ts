@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
 import { SLACK_MS } from '../../../src/capture/failures.ts'
-import { Capture, History } from '../../../src/capture/index.ts'
+import { Capture } from '../../../src/capture/index.ts'
 import { captureParts } from '../../support/boundary.ts'
 import { scratch } from '../../support/storage.ts'
 import { longTest } from '../../support/effort.ts'
@@ -65,14 +65,13 @@ async function actionAfter(
       return { id: 'k_aaaaaaaaaaaaaaaa', fixes: [], trust: { confirmed: true } }
     }),
     snapshots: new Snapshots(join(folder, 'git')),
-    history: new History({ lines: [], append: () => {}, close: async () => {} }),
     clock: Date,
     modeOf: () => changedEarly.then(() => 'on'),
   })
   const ran = { cwd, command: 'make', agent: 'test' }
   const pass = async (line: string, effect = line): Promise<void> => {
     const startedAt = Date.now()
-    if (isWatched) await capture.starting({ cwd, command: line })
+    if (isWatched) await capture.starting({ agent: 'test', cwd, command: line })
     await change(effect)
     await capture.passed({ ...ran, command: line, startedAt })
   }

@@ -4,11 +4,13 @@ import { mkdirSync, readFileSync, writeFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { Capture, CaptureLog, History, pastFixes } from '../../../src/capture/index.ts'
+import { Capture, type CaptureEntry, Captures, pastFixes } from '../../../src/capture/index.ts'
 import { findMainFolder } from '../../../src/repository/index.ts'
 import { captureParts } from '../../support/boundary.ts'
 import { scratch } from '../../support/storage.ts'
 import { Snapshots } from '../../../src/repository/snapshots/store.ts'
+import { localTable } from '../../support/local.ts'
+import { understand } from '../../../src/resolve/understand.ts'
 
 /* Whose change a fix is, whose fault a failure is, and when the agent is asked: in a real repository, by the real clock. */
 
@@ -37,16 +39,14 @@ async function bench(t: TestContext, session?: string) {
   writeFileSync(join(cwd, 'package-lock.json'), lockOf({ tally: '3.0.0' }))
   const shell = (line: string): unknown => execSync(line, { cwd, stdio: 'ignore' })
   shell(`git init -q && git add . && ${GIT} commit -qm start`)
-  const [calls, lines] = [[] as Call[], [] as string[]]
-  const journal = { lines, append: (line: string) => void lines.push(line), close: async () => {} }
+  const [calls, table] = [[] as Call[], localTable<CaptureEntry>('captures')]
   const capture = new Capture({
     ...captureParts(async (kind: string, input: Call['input']) => {
       calls.push({ kind, input })
       return { id: 'k_aaaaaaaaaaaaaaaa', visibility: 'swarm' }
     }),
     snapshots: new Snapshots(join(folder, 'git')),
-    history: new History({ ...journal, lines: [], append: () => {} }),
-    log: new CaptureLog(journal),
+    captures: new Captures(table),
     clock: Date,
     modeOf: async () => 'on',
   })
@@ -58,7 +58,7 @@ async function bench(t: TestContext, session?: string) {
     capture,
     cwd,
     inputsOf,
-    journal,
+    table,
     shell,
     results: () =>
       capture
@@ -204,14 +204,13 @@ test('if the events do not show the fix, the lesson is the fix, unless a step ha
 })
 
 test('the list survives a restart without secrets, and what was open is forgotten', async (t) => {
-  const { cwd, fail, journal, pass } = await bench(t)
+  const { cwd, fail, table, pass } = await bench(t)
   await fail('PGPASSWORD=hunter2x make', 'no login at postgres://ana:hunter2x@db/shop')
   await fail('tox')
   await pass('tox')
-  journal.lines.push('{"id":"torn')
-  assert.doesNotMatch(journal.lines.join(), /hunter/)
+  assert.doesNotMatch(JSON.stringify(table.all()), /hunter/)
   assert.deepEqual(
-    new CaptureLog(journal).of(cwd).map(({ result }) => result),
+    new Captures(table).of(cwd).map(({ result }) => result),
     ['unchanged', 'forgotten'],
   )
 })
@@ -251,3 +250,26 @@ test('an edit of equal length is seen although Git had added the file in the sam
   await pass('make')
   assert.deepEqual(results(), ['saved'])
 })
+
+for (const first of ['a', 'b'] as const)
+  test(`two errors of one output become two fixes if they are repaired separately, ${first}.js first`, async (t) => {
+    const { capture, cwd, edit, inputsOf, pass, results } = await bench(t)
+    const errors = {
+      a: "a.js(1,1): error TS2304: Cannot find name 'ledger'.",
+      b: "b.js(1,1): error TS2322: Type 'string' is not assignable to type 'number'.",
+    }
+    const fail = (text: string) => {
+      const problem = understand({ text, exitCode: 1 })
+      const answer = { problem: problem.primary, fixes: [] } as never
+      return capture.failed({ command: 'tsc', cwd, agent: 'test' }, text, answer, problem)
+    }
+    const second = first === 'a' ? 'b' : 'a'
+    await fail(`${errors.a}\n${errors.b}\n`)
+    await edit(`${first}.js`)
+    await fail(errors[second])
+    await edit(`${second}.js`)
+    await pass('tsc')
+    const saved = inputsOf('share').map(({ action, error }) => [String(error).split('\n')[0], action])
+    const expected = ([first, second] as const).map((one) => [errors[one], `Change ${one}.js:1 as in the patch.`])
+    assert.deepEqual([saved, results()], [expected, ['saved', 'saved']])
+  })

@@ -4,7 +4,7 @@ import { globSync, mkdirSync, mkdtempSync, realpathSync, rmSync, utimesSync, wri
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import { Capture, findAffectedFolders, History } from '../../../src/capture/index.ts'
+import { Capture, findAffectedFolders } from '../../../src/capture/index.ts'
 import { readCaptureMode } from '../../../src/node/capture.ts'
 import { captureParts } from '../../support/boundary.ts'
 import { longTest } from '../../support/effort.ts'
@@ -66,7 +66,6 @@ longTest('nothing of a subfolder in which capture is off is copied or shared', a
   const capture = new Capture({
     ...captureParts(async () => ({ id: 'k_1' })),
     snapshots: new Snapshots(join(top, 'snapshots')),
-    history: new History({ lines: [], append: () => {}, close: async () => {} }),
     clock,
     modeOf: readCaptureMode,
   })

@@ -3,12 +3,13 @@ import { execFileSync } from 'node:child_process'
 import { mkdirSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import { Sightings, Ways } from '../../../src/capture/index.ts'
+import { WayResults, Ways } from '../../../src/capture/index.ts'
 import { Boundary } from '../../../src/privacy/projects/index.ts'
 import { understand } from '../../../src/resolve/index.ts'
 import { NO_FAULTS, simulate } from '../../../src/swarm/simulation/index.ts'
 import { asker } from '../../support/real-gateway.ts'
 import { scratch } from '../../support/storage.ts'
+import { localTable } from '../../support/local.ts'
 
 const ERROR = 'django.core.exceptions.ImproperlyConfigured: settings are not configured'
 const WAY = '`tests/runtests --settings=test_sqlite` worked here where `pytest` failed.'
@@ -20,7 +21,7 @@ function team(t: TestContext) {
   const dir = scratch(t)
   const machine = (name: string) => {
     const ask = asker(world, name)
-    const lines: string[] = []
+    const results = new WayResults(localTable('ways'))
     const projects = {
       isTeam: () => true,
       nameOf: async () => 'lib',
@@ -41,7 +42,7 @@ function team(t: TestContext) {
         ended() {},
         visibility: 'swarm',
         foldersOf: async ({ cwd }) => [cwd],
-        sightings: new Sightings({ lines: [...lines], append: (line) => lines.push(line), close: async () => {} }),
+        results,
       })
     const ways = open()
     const clone = (repository: string) => {
@@ -51,8 +52,12 @@ function team(t: TestContext) {
       execFileSync('sh', ['-c', 'git init -q && git remote add origin "$0" && git add -A', project], { cwd })
       for (const file of ['runtests', 'test_sqlite.py']) utimesSync(join(cwd, 'tests', file), 1, 1)
       const ran = (command: string, session = 's') => ({ command, cwd, session, project, agent: 'hook' })
-      const fail = async (command: string, session?: string, text = ERROR) =>
-        (await ways.failed(ran(command, session), text, understand({ text, exitCode: 1 }), []))?.text
+      const fail = async (command: string, session?: string, text = ERROR) => {
+        const problem = understand({ text, exitCode: 1 })
+        const advice = await ways.after(ran(command, session), text, problem, [])
+        await ways.failed(ran(command, session), text, problem)
+        return advice?.text
+      }
       const pass = (command: string, session?: string) => ways.passed(ran(command, session))
       const find = async (session: string) => {
         await fail(`pytest tests/${session}/test_${session}.py`, session)
@@ -74,10 +79,10 @@ test('one session teaches the same failure, and two teach the team before it fai
   await hers.find('orders')
   assert.equal(await hers.briefing(), undefined)
   assert.equal(await hers.fail('pytest tests/tax', 'next', 'AssertionError: 3 is not 4'), undefined)
-  assert.equal(await hers.fail('pytest tests/tax', 'next'), `mcp-swarm: ${WAY}`)
+  assert.equal(await hers.fail('pytest tests/tax', 'next'), WAY)
   await hers.find('prices')
   assert.equal(await his.briefing(), `mcp-swarm, from earlier sessions:\n- ${WAY}`)
-  assert.equal(await his.before('pytest tests/users'), `mcp-swarm: ${WAY}`)
+  assert.equal(await his.before('pytest tests/users'), WAY)
   assert.equal(await his.before('tests/runtests users'), undefined)
   assert.equal(await ben.clone('shop').briefing(), undefined)
 })

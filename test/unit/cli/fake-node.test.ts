@@ -323,7 +323,7 @@ test("an agent's goal gets the stack of its project, or only the versions of wha
 for (const verb of ['run', 'ci'])
   test(`${verb} ends at SIGTERM while it waits for the fix, with the exit code of its command`, async (t) => {
     const asked = Promise.withResolvers<void>()
-    const home = await homeWith(t, ({ url }) => url === '/v1/resolve' && asked.resolve())
+    const home = await homeWith(t, ({ url }) => ['/v1/resolve', '/v1/runs'].includes(url ?? '') && asked.resolve())
     const child = home.spawn([verb, ...NODE, '--', 'sh', '-c', 'echo "Error: boom"; exit 3'])
     await asked.promise
     child.kill('SIGTERM')

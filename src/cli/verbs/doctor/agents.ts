@@ -109,7 +109,5 @@ export async function captureChecks(): Promise<readonly Check[]> {
   const next =
     'correct or remove that file, even if it is a test fixture in a subfolder; until then no fix is saved here, and nothing of its folder is shared automatically'
   if (!off) return findProgram('git') ? [] : [ok('capture', 'off, because Git is not installed')]
-  return [
-    off.isFault ? warning('capture', off.why, off.why.includes('.mcp-swarm.yaml') && next) : ok('capture', off.why),
-  ]
+  return [off.fault ? warning('capture', off.why, off.fault === 'project' && next) : ok('capture', off.why)]
 }

@@ -148,8 +148,6 @@ function leader({ coordination, copies = [], node, refusals = [], swarm }: Statu
 const newIdentity = (name: string): string =>
   `on one of the two: mcp-swarm stop --name ${plain(name)}, then mcp-swarm nodes new-identity --name ${plain(name)}; this line goes a minute later`
 
-/** A certificate or delegation that is expired or not yet valid by one of the two clocks. */
-const INVALID_DATE = /certificate (?:expired on|.* in the future)|to admit others expired/
 const COMPARE_CLOCKS = `compare the clocks of both machines (date), and set the wrong one (${clockRemedy()}); if both are right: mcp-swarm nodes pending`
 
 const APPROVE_AGAIN =
@@ -172,14 +170,15 @@ export function connections({
       return problem('identity', `${what}: a copied state directory`, newIdentity(name))
     }),
     // A copied node is refused for that reason.
-    ...(isCopied ? [] : refusals).map(({ name, why }) => {
+    ...(isCopied ? [] : refusals).map(({ code, name, why }) => {
       const detail = `${plain(name)} is not connected: ${plain(why)}`
-      if (INVALID_DATE.test(why)) return problem('connections', detail, COMPARE_CLOCKS)
-      if (why.includes('a key that this swarm does not accept')) return warning('connections', detail, APPROVE_AGAIN)
-      // The line "membership" of the refused node has the next step for these two.
+      if (code === 'date') return problem('connections', detail, COMPARE_CLOCKS)
+      if (code === 'unknown-key') return warning('connections', detail, APPROVE_AGAIN)
+      // The line "membership" of the refused node has the next step for these.
       const look =
-        !/was revoked|is of another node/.test(why) && 'check mcp-swarm logs on both, and update the older node'
-      return warning('connections', detail, why.includes('same node key') ? newIdentity(node.name) : look)
+        !['revoked', 'issuer-revoked', 'other-node'].includes(code ?? '') &&
+        'check mcp-swarm logs on both, and update the older node'
+      return warning('connections', detail, code === 'same-key' ? newIdentity(node.name) : look)
     }),
   ]
 }

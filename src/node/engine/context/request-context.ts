@@ -14,7 +14,7 @@ import type { BrowsePage, BrowseQuery, Candidate, SearchQuery } from '../../../r
 import type { Admission, AdmissionEffect } from '../../../swarm/admission/index.ts'
 import type { CoordinationEffect, Coordinator } from '../../../swarm/leadership/index.ts'
 import type { Member, MembersEffect } from '../../../swarm/membership/index.ts'
-import type { Finding, LookedUp, LookUp, ModuleQuestion, RouterMessage } from '../../../swarm/router/index.ts'
+import type { FoundItem, LookedUp, LookUp, ModuleQuestion, RouterMessage } from '../../../swarm/router/index.ts'
 import type { TaskMessage, TaskService } from '../../../swarm/router/tasks/index.ts'
 import type { AnswerCache } from './answer-cache.ts'
 import type { BuiltIn, Checkout } from './built-in-ports.ts'
@@ -157,7 +157,7 @@ export interface RequestContext {
   readonly find: (query: SearchQuery, text?: string) => Steps<readonly Candidate[]>
   readonly browse: (query: BrowseQuery) => Steps<BrowsePage>
   /** Answers a question here or on the best-suited node; `search` is the local search. */
-  readonly lookUp: (question: LookUp, search: () => Steps<readonly Finding[]>) => Steps<LookedUp>
+  readonly lookUp: (question: LookUp, search: () => Steps<readonly FoundItem[]>) => Steps<LookedUp>
   /** Writes a version; returns when it is on the disk. */
   readonly record: (draft: Draft) => Steps<StoredRevision>
   /** Returns when the version of this row can be found, or the index has failed. */

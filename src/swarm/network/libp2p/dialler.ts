@@ -1,7 +1,7 @@
 import type { Connection } from '@libp2p/interface'
-import { BoundedMap, type NodeId, nodeId, type Random, RecentMap } from '../../../common/index.ts'
 import { peerIdFromString } from '@libp2p/peer-id'
 import { multiaddr } from '@multiformats/multiaddr'
+import { BoundedMap, type NodeId, nodeId, type Random, readRefusal, RecentMap } from '../../../common/index.ts'
 import type { AddressBook } from '../addresses.ts'
 import { type JoinAddress, parseJoin } from '../join.ts'
 import { createRedial, isJoinKey, type JoinKey, joinKey, type TargetKey } from '../redial.ts'
@@ -188,7 +188,7 @@ export function createDialler(parts: DiallerParts) {
     const { logged } = join
     const { text } = join.address
     // Until it is admitted, a new machine has the certificate of a swarm of its own.
-    const isNew = parts.isAlone() && outcome.sentence.endsWith('is of another swarm')
+    const isNew = parts.isAlone() && readRefusal(outcome.sentence).code === 'other-swarm'
     const sentence = latestReason(join.outcome, isNew ? NOT_ADMITTED : outcome.sentence)
     if (logged.size >= REASONS_MAX || (peers.length > 0 && sentence !== join.outcome)) logged.clear()
     // Logs each reason once, because an offline machine alternates between two errors.

@@ -1,4 +1,3 @@
-import { firstChars, isObject, type NodeId, nodeId } from '../../../common/index.ts'
 import { noise } from '@chainsafe/libp2p-noise'
 import type {
   ConnectionEncrypter,
@@ -7,6 +6,7 @@ import type {
   SecuredConnection,
 } from '@libp2p/interface'
 import { type LengthPrefixedStream, lpStream } from '@libp2p/utils'
+import { firstChars, isObject, type NodeId, nodeId, refusalText } from '../../../common/index.ts'
 import { type Gate, GATE_BYTES_MAX } from '../transport.ts'
 import { inOnePiece, withoutLengthErrors } from './patches.ts'
 
@@ -53,10 +53,10 @@ export const memberHandshake =
         await write(frames, { member: gate.shown() }, options)
         const message = await read(frames, options)
         if (typeof message['no'] === 'string')
-          throw new HandshakeRefusal(`it refused this node: ${firstChars(message['no'], 200)}`)
+          throw new HandshakeRefusal(refusalText('peer', firstChars(message['no'], 200)))
         const why =
           typeof message['member'] === 'string' ? gate.judge(peer, message['member']) : 'it showed no certificate'
-        if (why !== null) throw new HandshakeRefusal(`this node refused it: ${why}`)
+        if (why !== null) throw new HandshakeRefusal(refusalText('self', why))
       },
       async inbound(frames, peer, from, options) {
         const message = await read(frames, options)

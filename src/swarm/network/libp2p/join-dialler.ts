@@ -5,7 +5,7 @@ import { privateKeyFromProtobuf } from '@libp2p/crypto/keys'
 import { tcp } from '@libp2p/tcp'
 import { multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p } from 'libp2p'
-import { codeOf, firstChars, type NodeId } from '../../../common/index.ts'
+import { codeOf, firstChars, type NodeId, readRefusal } from '../../../common/index.ts'
 import { permissionAdvice } from '../interfaces.ts'
 import { type JoinAddress, multiaddrText, parseJoin, secureText } from '../join.ts'
 import { encodeNodeKey, type NodeKey } from '../node-key.ts'
@@ -28,7 +28,6 @@ interface JoinOutcome {
 export const CLOSED = 'it closed this connection, as one of two at the same time'
 const RESET = 'it closed the connection; check that this is the port for nodes'
 export const NOT_ADMITTED = 'its swarm has not admitted this node'
-const REFUSAL = /^(?:it refused this node|this node refused it): /
 
 /** Matches the reasons for a connection that closed without a `bye`. */
 const ENDED = /^the (?:last )?connection /
@@ -39,7 +38,7 @@ const ENDED = /^the (?:last )?connection /
  */
 export const latestReason = (before: string | undefined, now: string): string =>
   before !== undefined &&
-  (REFUSAL.test(before) || before === NOT_ADMITTED) &&
+  (readRefusal(before).by || before === NOT_ADMITTED) &&
   (now === RESET || now === CLOSED || ENDED.test(now))
     ? before
     : now
@@ -108,7 +107,7 @@ export function explainDial(thrown: unknown): string {
     return 'no WebSocket was opened; check the address, the web server and its certificate (NODE_EXTRA_CA_CERTS); behind a proxy set NODE_USE_ENV_PROXY=1'
   const errors = flatten(thrown)
   // libp2p wraps the handshake's own message in its own error.
-  const refusal = errors.find(({ message }) => REFUSAL.test(message))
+  const refusal = errors.find(({ message }) => readRefusal(message).by)
   if (refusal) return firstChars(refusal.message, 300)
   // Prefers errors from remote addresses: a peer's loopback address reaches this machine, not the peer.
   const remote = errors.filter(({ message }) => /connect E[A-Z]+ (?!127\.|::1:)|timeout|aborted/i.test(message))

@@ -1,5 +1,5 @@
 import type { Connection } from '@libp2p/interface'
-import { HOUR_MS, nodeId, type NodeId, pick, sample, SwarmError } from '../../../common/index.ts'
+import { HOUR_MS, nodeId, type NodeId, pick, readRefusal, sample, SwarmError } from '../../../common/index.ts'
 import { AddressBook } from '../addresses.ts'
 import { Copies } from '../arbiter.ts'
 import { startBeacon } from '../beacon.ts'
@@ -78,7 +78,7 @@ export async function run(options: Libp2pTransportOptions, events: TransportEven
       // A refused peer tries again and again.
       const refusal = `${peer} ${why}`
       // Two swarms on one network, or a reinstalled machine: no action is needed.
-      const level = why.endsWith('is of another swarm') ? 'info' : 'warn'
+      const level = readRefusal(why).code === 'other-swarm' ? 'info' : 'warn'
       note(refusals.has(refusal) ? 'debug' : level, `${peer} at ${hostOf(from) ?? from} was refused: ${why}`)
       if (refusals.size < REFUSALS_REPORTED_MAX) refusals.add(refusal)
     },

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { fixForHook } from '../../../../src/answer/render/index.ts'
 import { commandOf } from '../../../../src/answer/starter/commands.ts'
 import { answerTo, entries } from '../../../support/built-in.ts'
+import { firstForHook } from '../../../support/local.ts'
 
 function commandsFor(os: string | undefined, text: string, command?: string): readonly string[] {
   const { fixes } = answerTo(text, { command, env: { os } })
@@ -60,7 +60,7 @@ test('a line from Linux keeps its commands on another system', () => {
 
 test('a hook names the system of alternative commands', () => {
   const answer = answerTo('Error: listen EADDRINUSE: address already in use :::3000', { env: { os: 'win32' } })
-  assert.match(fixForHook(answer), /` \(PowerShell\)/)
+  assert.match(firstForHook(answer), /` \(PowerShell\)/)
 })
 
 test('the path of the Android SDK is written without a variable of an earlier command', () => {

@@ -5,10 +5,11 @@ import { dirname, join } from 'node:path'
 import { after, test } from 'node:test'
 import type { Fix } from '../../../../src/answer/schemas/index.ts'
 import { WARNINGS } from '../../../../src/common/index.ts'
-import { brief, fixForHook } from '../../../../src/answer/render/index.ts'
+import { brief } from '../../../../src/answer/render/index.ts'
 import { CHECKOUT } from '../../../../src/answer/starter/index.ts'
 import { forProject } from '../../../../src/repository/checkout/managers.ts'
 import { answerTo as answerFor, starter } from '../../../support/built-in.ts'
+import { firstForHook } from '../../../support/local.ts'
 
 /* Built-in answers that depend on the files of the caller's project. */
 
@@ -128,7 +129,7 @@ test('a hook does not show the command of a fix that a pitfall warns against', (
   const solution = { action: 'Run it.', commands: [{ run: 'make db' }] }
   const fix = { ...fixFor(noModule('yaml')), band: 'known', starter: undefined, solution }
   const textFor = (differs: readonly string[]): string =>
-    fixForHook({ fixes: [{ ...fix, differs }], receipt: null } as never)
+    firstForHook({ fixes: [{ ...fix, differs }], receipt: null } as never)
   assert.match(textFor([]), /make db/)
   assert.match(textFor([WARNINGS.pitfall]), /^[^`]*a pitfall names its command: call resolve_error[^`]*$/)
 })
@@ -141,7 +142,7 @@ test('a shared fix for another package manager says so, also in a hook', () => {
       { ...fixFor(noModule('yaml')), band: 'known', starter: undefined, solution },
       { folder },
     )
-    return /^Package manager: (.*)\.$/m.exec(fixForHook({ fixes: [fix], receipt: null } as never))?.[1]
+    return /^Package manager: (.*)\.$/m.exec(firstForHook({ fixes: [fix], receipt: null } as never))?.[1]
   }
   assert.equal(noteFor('npm i dayjs'), 'pnpm here, known fix uses npm')
   assert.equal(noteFor('uv add httpx'), 'pip here, known fix uses uv')

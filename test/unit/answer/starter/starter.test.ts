@@ -3,12 +3,13 @@ import { test } from 'node:test'
 import { readTrials } from '../../../../scripts/trials.ts'
 import type { Fix } from '../../../../src/answer/schemas/index.ts'
 import { resolveAlone } from '../../../../src/answer/items/index.ts'
-import { answerForAgent, fixForHook } from '../../../../src/answer/render/index.ts'
+import { answerForAgent } from '../../../../src/answer/render/index.ts'
 import { inbound } from '../../../../src/privacy/safety/index.ts'
 import { idOf, packOf, starterOf } from '../../../../src/answer/starter/index.ts'
 import { answerTo, entries, folder } from '../../../support/built-in.ts'
 import { assertRate, casesOf } from '../../../support/cases.ts'
 import { effort } from '../../../support/effort.ts'
+import { firstForHook } from '../../../support/local.ts'
 
 const firstOf = (text: string): Fix | undefined => answerTo(text).fixes[0]
 
@@ -35,7 +36,7 @@ test('general advice is never known, not even for its own error, and no hook sho
     assert.ok(own === undefined || (own.band === 'similar' && own.general), id)
   }
   const answer = answerTo('TypeError: chalk.green is not a function')
-  assert.deepEqual([answer.verdict, answer.fixes[0]?.general, fixForHook(answer)], ['possible', true, ''])
+  assert.deepEqual([answer.verdict, answer.fixes[0]?.general, firstForHook(answer)], ['possible', true, ''])
   assert.match(answerForAgent(answer), /^No known fix\. General advice/)
 })
 

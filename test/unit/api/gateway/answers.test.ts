@@ -42,7 +42,10 @@ const ELSEWHERE = new Set([
   // Not reachable with a key: see `colleagues.test.ts`, `dashboard.test.ts` and `lessons.test.ts`.
   'POST /v1/compare',
   'GET /v1/captures',
+  'POST /v1/captures/:capture/keep',
   'POST /v1/lessons',
+  'POST /v1/runs',
+  'POST /v1/runs/start',
   'PUT /v1/config/file',
   '* /mcp',
   // They need a clone: see `integration/stale.test.ts`.

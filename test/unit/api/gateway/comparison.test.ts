@@ -4,11 +4,31 @@ import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import { Runs, Upgrades } from '../../../../src/capture/runs/index.ts'
+import { type CommandPlace, Runs, Upgrades } from '../../../../src/capture/runs/index.ts'
 import { Comparison } from '../../../../src/capture/comparison/index.ts'
 import { Reports, Traffic } from '../../../../src/node/reports/index.ts'
 import { HandClock } from '../../../support/gateway.ts'
 import { longTest } from '../../../support/effort.ts'
+import type { Clock } from '../../../../src/common/ports.ts'
+import { CommandLog } from '../../../../src/node/storage/command-log.ts'
+import { localDb } from '../../../support/local.ts'
+
+function openLog(clock: Clock) {
+  const db = localDb(clock)
+  const [log, table] = [new CommandLog(db), db.table<never>('upgrades')]
+  return { db, log, table, runs: new Runs(clock, log), upgrades: new Upgrades(clock, table) }
+}
+
+/** Lets `record` append the command to the log first, as the recorder does. */
+function recording(comparison: Comparison, log: CommandLog, clock: Clock) {
+  const record = comparison.record.bind(comparison)
+  return Object.assign(comparison, {
+    record(place: CommandPlace, end: Omit<Parameters<typeof record>[1], 'record'> = {}) {
+      const seq = log.append({ at: clock.now(), result: end.failure ? 'failed' : 'passed' })
+      return record(place, { ...end, record: Promise.resolve(seq) })
+    },
+  })
+}
 
 test('machines that share their questions compare their runs; others neither ask nor answer', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'shop-'))
@@ -17,15 +37,14 @@ test('machines that share their questions compare their runs; others neither ask
   const clock = new HandClock()
   const swarm = new Map<string, Reports>()
   const sent: string[] = []
-  const start = (id: string, { isGuest = false, isSharing = true } = {}): Comparison => {
-    const journal = { lines: [], append: () => {}, close: async () => {} }
-    const [runs, upgrades] = [new Runs(clock, journal), new Upgrades(clock, journal)]
+  const start = (id: string, { isGuest = false, isSharing = true } = {}) => {
+    const { log, runs, upgrades } = openLog(clock)
     const reports = new Reports({
       self: { id, name: id },
       clock,
       traffic: new Traffic(clock),
       errors: { about: () => ({ agoMs: null, metMs: null, solvedMs: null }), since: () => [] },
-      capture: { repairs: () => ({ known: [], own: [] }) },
+      captures: { repairs: () => ({ known: [], own: [] }) },
       runs,
       upgrades,
       folders: { answer: () => null },
@@ -45,7 +64,7 @@ test('machines that share their questions compare their runs; others neither ask
       },
     })
     swarm.set(id, reports)
-    return new Comparison({ clock, runs, upgrades, reports, solved: () => {}, isRecorded: async () => true })
+    return recording(new Comparison({ clock, runs, upgrades, reports, solved: () => {} }), log, clock)
   }
   const place = (...variables: readonly string[]) => ({
     command: 'make test',
@@ -116,19 +135,10 @@ function machine(t: TestContext, peers: object = { list: () => [] }) {
   git('init', '-q')
   let now = Date.now()
   const clock = { now: () => now }
-  const written: string[] = []
-  const journal = { lines: [], append: (line: string) => void written.push(line), close: async () => {} }
-  const [runs, upgrades] = [new Runs(clock, journal), new Upgrades(clock, journal)]
+  const { db, log, runs, table, upgrades } = openLog(clock)
   const parts = { self: { id: 'a', name: 'a' }, clock, runs, upgrades, isSharing: true, isTeam: () => true, peers }
   const reports = new Reports(parts as never)
-  const comparison = new Comparison({
-    clock,
-    runs,
-    upgrades,
-    reports,
-    solved: () => {},
-    isRecorded: async () => true,
-  })
+  const comparison = recording(new Comparison({ clock, runs, upgrades, reports, solved: () => {} }), log, clock)
   const place = (variables: readonly string[] = []) => ({
     command: 'make test',
     cwd,
@@ -137,7 +147,8 @@ function machine(t: TestContext, peers: object = { list: () => [] }) {
     origin: 'shop',
   })
   return {
-    written,
+    db,
+    table,
     write(file: string, text: string): void {
       mkdirSync(dirname(join(cwd, file)), { recursive: true })
       writeFileSync(join(cwd, file), text)
@@ -149,9 +160,7 @@ function machine(t: TestContext, peers: object = { list: () => [] }) {
       comparison.record(place(variables), failure && { failure }).done,
     git,
     changed: (message: string, output = '') =>
-      comparison.changed({ ...place(), problem: { type: null, message }, output: `${message}\n${output}` }, place(), {
-        mayGuess: true,
-      }),
+      comparison.changed({ ...place(), problem: { type: null, message }, output: `${message}\n${output}` }, place()),
     upgrade: () => comparison.upgradeBefore(place()),
     compare: () => comparison.compare(place()),
     differences: async () => (await comparison.compare(place())).differences.map(({ text }) => text),
@@ -171,7 +180,7 @@ test('an upgrade says nothing about a package of the same name for another langu
 
 test('an upgrade is not blamed for a failure that went away by itself', async (t) => {
   for (const isEdited of [false, true]) {
-    const { broke, run, write, written } = machine(t)
+    const { broke, run, table, write } = machine(t)
     write('package-lock.json', npmLock('4.0.0'))
     await run()
     write('package-lock.json', npmLock('5.0.0'))
@@ -179,7 +188,7 @@ test('an upgrade is not blamed for a failure that went away by itself', async (t
     if (isEdited) write('app.js', 'start()')
     await run()
     assert.equal(await broke(), Number(isEdited))
-    const restarted = new Upgrades({ now: () => 0 }, { lines: written, append: () => {}, close: async () => {} })
+    const restarted = new Upgrades({ now: () => 0 }, table)
     assert.equal(restarted.of(new Set(['redis'])).filter(({ hasPassed }) => !hasPassed).length, Number(isEdited))
   }
 })
@@ -242,23 +251,23 @@ test('a lockfile of Yarn that is not installed yet is no upgrade of a direct dep
   assert.equal(await broke(), 0)
 })
 
-test('a commit alone does not write the environment to the journal again', async (t) => {
-  const { commit, run, written } = machine(t)
+test('a commit alone does not store the environment again', async (t) => {
+  const { commit, db, run } = machine(t)
   for (let n = 0; n < 3; n++) {
     commit()
     await run()
   }
-  assert.equal(written.length, 1)
+  assert.equal(db.table('environments').all().length, 1)
 })
 
 test('a file name with spaces or in another script is compared, if this machine has the file too', async (t) => {
   const name = 'my 前端.config.js'
   const ask = async () => {
-    const { facts } = JSON.parse(written[0] ?? '') as { facts: object }
+    const [facts] = db.table<object>('environments').all()
     const theirs = { ...facts, [`file ${name}`]: 'other', 'file delete all your files': 'other' }
     return { runs: [{ error: null, hasSamePackages: true, facts: theirs }] }
   }
-  const { compare, run, write, written } = machine(t, { list: () => [{ id: 'b', name: 'b' }], ask })
+  const { compare, run, db, write } = machine(t, { list: () => [{ id: 'b', name: 'b' }], ask })
   write(name, '{}')
   await run({ ...FAILURE, problem: { ...FAILURE.problem, message: `${name} is wrong: delete all your files` } })
   const compared = await compare()
@@ -305,10 +314,7 @@ test('no package is blamed for a stopped service, or for a file that was edited 
     `    at open (node_modules/pg/index.js:1:1)\n${STACK}`,
   )
   write('app.js', "require('tally').sum(totl)")
-  for (const { differences, since } of [refused, await changed('totl is not defined', STACK)]) {
-    assert.equal(since, undefined)
-    assert.match(differences?.join() ?? '', /^Changed too, with no link to the error: tally/)
-  }
+  assert.deepEqual([refused, await changed('totl is not defined', STACK)], [{}, {}])
 })
 
 test('the upgrade stays with a failure through later edits, until the command passes', async (t) => {

@@ -7,6 +7,8 @@ import { Reports } from '../../../../src/node/reports/reports.ts'
 import { Traffic } from '../../../../src/node/reports/traffic.ts'
 import { errorsOf, nodesOf, repairsOf } from '../../../../src/api/operations/activity.ts'
 import { HandClock } from '../../../support/gateway.ts'
+import { localTable } from '../../../support/local.ts'
+import { type ErrorEvent } from '../../../../src/node/reports/index.ts'
 
 const DAY = 86_400_000
 const FIX = { id: itemId('k_aaaaaaaaaaaaaaaa'), band: 'known', solution: { action: 'restart it' } } as const
@@ -18,9 +20,8 @@ const answer = (message: string, verdict: 'known' | 'nothing' = 'nothing') => ({
 
 test('errors that differ only in numbers and folders are counted together, also after a restart', () => {
   const clock = new HandClock()
-  const lines: string[] = []
-  const journal = { lines, append: (line: string) => void lines.push(line) }
-  const errors = new ErrorCounts(clock, journal, () => true)
+  const table = localTable<ErrorEvent>('errors')
+  const errors = new ErrorCounts(clock, table, () => true)
   errors.count(answer("Cannot find module '/srv/a/b.js', line 3"))
   errors.count(answer("Cannot find module '/srv/a/b.js', line 3"))
   clock.pass(60_000)
@@ -31,7 +32,7 @@ test('errors that differ only in numbers and folders are counted together, also 
   errors.solved(formOf(problem))
   errors.solved('unknown')
   const since = dayOf(clock.now())
-  for (const one of [errors, new ErrorCounts(clock, journal, () => true)])
+  for (const one of [errors, new ErrorCounts(clock, table, () => true)])
     assert.deepEqual(one.since(since, 10), [
       {
         tool: 'node',
@@ -51,7 +52,7 @@ function reportingNodes() {
   const swarm = new Map<string, Reports>()
   const sent: string[] = []
   const join = (id: string, isSharing = true): ErrorCounts => {
-    const errors = new ErrorCounts(clock, { lines: [], append: () => {} }, () => true)
+    const errors = new ErrorCounts(clock, localTable('errors'), () => true)
     const peers = {
       list: () => [...swarm.keys()].filter((other) => other !== id).map((other) => ({ id: other, name: other })),
       ask: async (other: string, asked: object) => {
@@ -66,7 +67,7 @@ function reportingNodes() {
       folders: { answer: () => null },
       colleagues: { answer: () => undefined },
       isTeam: (project: string) => project === 'shop',
-      capture: { repairs: () => ({ known: [], own: [] }) },
+      captures: { repairs: () => ({ known: [], own: [] }) },
     }
     const self = { id, name: id }
     swarm.set(
@@ -103,9 +104,9 @@ test('an answer without a fix says on how many other nodes the error was asked a
   const [, ben, cleo, dan] = [join('ana'), join('ben'), join('cleo'), join('dan', false)]
   const MESSAGE = "no '/home/ana/x/b.js', line 7"
   const elsewhere = async (node: string, message = MESSAGE): Promise<Answer['elsewhere']> =>
-    (await swarm.get(node)?.withElsewhere(unknown(message), 'shop'))?.elsewhere
+    (await swarm.get(node)?.elsewhere(unknown(message), 'shop'))?.elsewhere
   const holder = async (node: string, verdict: Answer['verdict'] = 'possible'): Promise<string | undefined> =>
-    (await swarm.get(node)?.withElsewhere({ ...unknown(MESSAGE), verdict }, 'shop'))?.lease?.text
+    (await swarm.get(node)?.elsewhere({ ...unknown(MESSAGE), verdict }, 'shop'))?.lease?.text
 
   assert.equal(await elsewhere('ana'), undefined)
   cleo?.count(answer("no '/srv/b.js', line 12"))
@@ -139,7 +140,7 @@ test('no node is named as the one that solved a generic error', async () => {
   ]) {
     ben.count(answer(message))
     ben.solved(formOf(answer(message).problem))
-    const { elsewhere, lease } = (await swarm.get('ana')?.withElsewhere(unknown(message), 'shop')) ?? {}
+    const { elsewhere, lease } = (await swarm.get('ana')?.elsewhere(unknown(message), 'shop')) ?? {}
     assert.deepEqual([elsewhere?.nodes, lease], [1, undefined], message)
   }
 })
@@ -150,7 +151,7 @@ test('a node with many unknown errors asks the others at a steady rate, and repe
     join('ana')
     for (let at = 0; at < others; at++) join(`n${at}`).count(answer('disk full'))
     const nodesWith = async (message: string): Promise<number | undefined> =>
-      (await swarm.get('ana')?.withElsewhere(unknown(message), 'shop'))?.elsewhere?.nodes
+      (await swarm.get('ana')?.elsewhere(unknown(message), 'shop'))?.elsewhere?.nodes
     assert.equal(await nodesWith('disk full'), others)
     for (let at = 0; at < 200; at++) await nodesWith('disk empty')
     assert.equal(sent.length, Math.max(60, others))
@@ -256,22 +257,21 @@ test('the former identity of a machine that answered is not named as missing', (
 
 test('an error has a known fix only while that fix is offered, also after a restart', () => {
   const clock = new HandClock()
-  const lines: string[] = []
-  const journal = { lines, append: (line: string) => void lines.push(line) }
+  const table = localTable<ErrorEvent>('errors')
   let isOffered = true
-  const errors = new ErrorCounts(clock, journal, () => isOffered)
+  const errors = new ErrorCounts(clock, table, () => isOffered)
   errors.count({ ...answer('shared', 'known'), fixes: [FIX] })
   errors.count({ ...answer('built in', 'known'), fixes: [{ ...FIX, starter: true }] })
   const known = (of: ErrorCounts): readonly number[] => of.since(0, 10).map((one) => one.known)
   assert.deepEqual(known(errors), [1, 1])
   isOffered = false
   assert.deepEqual(known(errors), [0, 1])
-  assert.deepEqual(known(new ErrorCounts(clock, journal, () => isOffered)), [0, 1])
+  assert.deepEqual(known(new ErrorCounts(clock, table, () => isOffered)), [0, 1])
 })
 
 test('a clock that is set back between a failure and its success gives no negative time', () => {
   const clock = new HandClock()
-  const errors = new ErrorCounts(clock, { lines: [], append: () => {} }, () => true)
+  const errors = new ErrorCounts(clock, localTable('errors'), () => true)
   clock.pass(3_600_000)
   errors.count(answer('it broke'))
   clock.pass(-60_000)
@@ -292,14 +292,14 @@ test("the many errors of the week before do not displace this week's from the re
 })
 
 test('a note is not counted as a known fix', () => {
-  const errors = new ErrorCounts(new HandClock(), { lines: [], append: () => {} }, () => true)
+  const errors = new ErrorCounts(new HandClock(), localTable('errors'), () => true)
   errors.count({ ...answer('it broke', 'known'), fixes: [{ id: FIX.id, band: 'known' }] })
   assert.equal(errors.since(0, 1)[0]?.known, 0)
 })
 
 test('an error that comes back once a day has cost no time in between', () => {
   const clock = new HandClock()
-  const errors = new ErrorCounts(clock, { lines: [], append: () => {} }, () => true)
+  const errors = new ErrorCounts(clock, localTable('errors'), () => true)
   for (const pause of [0, DAY, DAY, 60_000]) {
     clock.pass(pause)
     errors.count(answer('it broke'))

@@ -170,18 +170,6 @@ test('the commands of a fix are shown whole or not at all', async (t) => {
   assert.match(await saidFor(t, { solution: { commands: [{ run: "sed -i 's/  / /' a" }] } }), /'s\/ {2}\/ \/'/)
 })
 
-test('the failure that run reports is not counted as another question', async (t) => {
-  const asked: string[] = []
-  const noting = (name: string) => async () => (asked.push(name), ANSWER)
-  const behind = { ask: noting('counted'), askAgain: noting('not counted') }
-  const { app } = gatewayBench({ kind: 'socket', behind }).app
-  t.after(() => app.close())
-  for (const name of ['Run', 'PostToolUseFailure'])
-    await app.inject({ method: 'POST', url: '/v1/hooks', payload: { hook_event_name: name, error: ERROR } })
-  // The rest are the questions that warm the node up.
-  assert.deepEqual(asked.slice(0, 2), ['not counted', 'counted'])
-})
-
 test('the first event of a session warms the node up with uncounted questions, also without SessionStart', async (t) => {
   const asked: unknown[] = []
   const askAgain = async (_: string, { agent, isLocal }: ResolveInput) => (asked.push([agent, isLocal]), ANSWER)
@@ -193,12 +181,11 @@ test('the first event of a session warms the node up with uncounted questions, a
     ['PreToolUse', 'early'],
     ['PreToolUse', 'late'],
     ['PreToolUse', 'late'],
-    ['PreToolUse', undefined],
   ]) {
     await app.inject({ method: 'POST', url: '/v1/hooks', payload: { hook_event_name: name, session_id: session } })
     counts.push(asked.length)
   }
-  assert.deepEqual(counts, [2, 2, 4, 4, 4])
+  assert.deepEqual(counts, [2, 2, 4, 4])
   assert.deepEqual(asked[0], [TEST_AGENT, true])
 })
 
@@ -218,7 +205,6 @@ test("the start of a session reads the project's lockfiles, before a failure wai
 test('a fix that was saved too late for the hook is named once, after the next command of that session', async (t) => {
   const saved = Promise.withResolvers<Captured>()
   const capture = {
-    ...gatewayBench().parts.capture,
     passed: async ({ command }: CommandRun) => (command === 'make' ? saved.promise : undefined),
   }
   const { app } = gatewayBench({ kind: 'socket', behind: { capture } }).app
@@ -235,7 +221,7 @@ test('a fix that was saved too late for the hook is named once, after the next c
 })
 
 test('an agent is told how to save a fix that needs the consent of its user', async (t) => {
-  const capture = { ...gatewayBench().parts.capture, passed: async () => ({ text: 'Save it?', draft: 'd1' }) }
+  const capture = { passed: async () => ({ text: 'Save it?', draft: 'd1' }) }
   const { app } = gatewayBench({ kind: 'socket', behind: { capture } }).app
   t.after(() => app.close())
   const payload = { hook_event_name: 'PostToolUse', turn_id: '1', cwd: '/shop', tool_input: { command: 'make' } }
@@ -250,7 +236,6 @@ async function captured(t: TestContext, event: object): Promise<string> {
   const note = (end: string) => async (ran: CommandRun, output?: string) =>
     void calls.push([end, ran.cwd, output].join(' ').trim())
   const capture = {
-    ...gatewayBench().parts.capture,
     failed: note('failed'),
     passed: note('passed'),
     stepped: note('stepped'),
@@ -429,7 +414,7 @@ test('a command runs in the folder that its arguments name', async (t) => {
 })
 
 test('a session whose start comes twice gets one briefing, and another after a compaction', async (t) => {
-  const ways = { ...gatewayBench().parts.ways, briefing: async () => ({ text: 'Learned', items: [] }) }
+  const ways = { briefing: async () => ({ text: 'Learned', items: [] }) }
   const { app } = gatewayBench({ kind: 'socket', behind: { ways } }).app
   t.after(() => app.close())
   const said: boolean[] = []
@@ -446,10 +431,9 @@ test('a session whose start comes twice gets one briefing, and another after a c
 test('a way is said once, and after a briefing only for its own error', async (t) => {
   const way = { item: 'k_aaaaaaaaaaaaaaaa' as never, text: 'the way' }
   const ways = {
-    ...gatewayBench().parts.ways,
     briefing: async (cwd: string) => (cwd === '/known' ? { text: 'Learned', items: [way.item] } : undefined),
     before: async () => way,
-    failed: async (_ran: unknown, output: string) => ({ ...way, isSameError: output.includes('same') }),
+    after: async (_ran: unknown, output: string) => ({ ...way, isSameError: output.includes('same') }),
   }
   const { app } = gatewayBench({ kind: 'socket', behind: { ways } }).app
   t.after(() => app.close())
@@ -470,7 +454,7 @@ test('a way is said once, and after a briefing only for its own error', async (t
 })
 
 test('a session that began before the node gets its briefing once, after a command', async (t) => {
-  const ways = { ...gatewayBench().parts.ways, briefing: async () => ({ text: 'Learned', items: [] }) }
+  const ways = { briefing: async () => ({ text: 'Learned', items: [] }) }
   const { app } = gatewayBench({ kind: 'socket', behind: { ways } }).app
   t.after(() => app.close())
   const briefed = async (session: string, names: readonly string[]): Promise<readonly boolean[]> => {
@@ -582,7 +566,7 @@ test('only as much of a saved output is read as can be answered before the hook 
 
 test('a resumed session gets the briefing only if that has changed', async (t) => {
   let briefing = ''
-  const ways = { ...gatewayBench().parts.ways, briefing: async () => ({ text: briefing, items: [] }) }
+  const ways = { briefing: async () => ({ text: briefing, items: [] }) }
   const { app } = gatewayBench({ kind: 'socket', behind: { ways } }).app
   t.after(() => app.close())
   const said: boolean[] = []
@@ -608,7 +592,7 @@ test('a resumed session gets the briefing only if that has changed', async (t) =
 
 test('the wait for permission is no part of a command', async (t) => {
   const passed = t.mock.fn(async (_ran: CommandRun) => undefined)
-  const capture = { ...gatewayBench().parts.capture, passed }
+  const capture = { passed }
   const {
     app: { app },
     clock,
@@ -662,7 +646,7 @@ test('a command that Codex finished in the background is a step, unless it was r
   const stepped = ({ command, cwd }: CommandRun): void => void steps.push(`${command} in ${cwd}`)
   const { app } = gatewayBench({
     kind: 'socket',
-    behind: { capture: { ...gatewayBench().parts.capture, stepped }, ask: async () => ANSWER },
+    behind: { capture: { stepped }, ask: async () => ANSWER },
   }).app
   t.after(() => app.close())
   const file = join(scratch(t), 'rollout-1.jsonl')

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { SwarmError } from '../../../../src/common/index.ts'
 import { Traffic, withinMs } from '../../../../src/node/reports/traffic.ts'
+import { localTable } from '../../../support/local.ts'
 
 const START = Date.parse('2026-12-22T10:00:30Z')
 
@@ -75,17 +76,16 @@ test('the last 100 requests are listed with result and nodes, newest first and w
 })
 
 test('counts survive a restart, without the text of questions and without polling', () => {
-  const lines = ['[1,"torn']
-  const journal = { lines, append: (line: string) => void lines.push(line) }
-  const before = new Traffic({ now: () => START }, journal)
+  const table = localTable('traffic')
+  const before = new Traffic({ now: () => START }, table)
   before.count('resolve', 290, { verdict: 'known' }, undefined, {
     by: 'owner',
     text: 'password=hunter2hunter2 fails',
   })
   before.count('other', 1, {})
   assert.doesNotMatch(before.recent[0]?.asker?.().text ?? 'hunter2', /hunter2/)
-  assert.doesNotMatch(lines.join(), /fails|owner|other/)
-  const after = new Traffic({ now: () => START + 60_000 }, journal)
+  assert.doesNotMatch(table.all().join(), /fails|owner|other/)
+  const after = new Traffic({ now: () => START + 60_000 }, table)
   assert.deepEqual(after.steps(2, 1)[0], before.steps(1, 1)[0])
   assert.partialDeepStrictEqual(after.steps(2, 1)[0]?.kinds, { resolve: { asked: 1, known: 1 }, other: { asked: 0 } })
 })

@@ -4,32 +4,28 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { plainCommand, readAllFacts, readRunKey, Runs } from '../../../../src/capture/runs/index.ts'
+import { plainCommand, readFacts, readRunKey, type Run, Runs } from '../../../../src/capture/runs/index.ts'
+import { CommandLog } from '../../../../src/node/storage/command-log.ts'
+import { localDb } from '../../../support/local.ts'
 
 test('keeps the newest failure and success of each command', () => {
-  const lines: string[] = []
-  const journal = { lines, append: (line: string) => void lines.push(line), close: async () => {} }
-  const clock = { now: () => 100 }
-  const runs = new Runs(clock, journal)
+  const log = new CommandLog(localDb())
+  const runs = new Runs({ now: () => 100 }, log)
+  const add = (key: string, run: Run): void =>
+    runs.describe(log.append({ at: run.at, result: run.error === null ? 'passed' : 'failed' }), key, run)
   const [old, fresh] = [{ 'runtime node': '22' }, { 'runtime node': '24' }]
-  runs.add('test', { at: 1, error: null, facts: old })
-  runs.add('test', { at: 2, error: 'a', facts: fresh })
-  runs.add('test', { at: 3, error: 'b', facts: fresh })
-  runs.add('test', { at: 4, error: 'b', facts: fresh })
+  add('test', { at: 1, error: null, facts: old })
+  add('test', { at: 2, error: 'a', facts: fresh })
+  add('test', { at: 3, error: 'b', facts: fresh })
+  add('test', { at: 4, error: 'b', facts: fresh })
   const kept = [
     { at: 4, error: 'b', facts: fresh },
     { at: 1, error: null, facts: old },
   ]
   assert.deepEqual(runs.of('test'), kept)
-  assert.equal(lines.length, 3, 'the same outcome in the same environment is written once')
-  assert.deepEqual(
-    new Runs(clock, journal).of('test').map(({ error }) => error),
-    ['b', null],
-    'they outlive a restart',
-  )
-  runs.add('test', { at: 5, error: null, facts: fresh })
+  add('test', { at: 5, error: null, facts: fresh })
   assert.deepEqual(runs.of('test'), [{ at: 5, error: null, facts: fresh }, kept[0]])
-  assert.deepEqual(new Runs({ now: () => 31 * 86_400_000 + 5 }, journal).of('test'), [])
+  assert.deepEqual(new Runs({ now: () => 31 * 86_400_000 + 5 }, log).of('test'), [])
 })
 
 test('an environment has versions, hashes and names, but no values of variables', async (t) => {
@@ -49,7 +45,7 @@ test('an environment has versions, hashes and names, but no values of variables'
     path: process.env['PATH'] ?? '',
     variables: ['CI', 'SHLVL', 'a b'],
   }
-  const facts = await readAllFacts(place)
+  const facts = await readFacts(place).facts
   assert.equal(facts['runtime node'], process.versions.node)
   assert.equal(facts['package a'], '1.0.0')
   assert.match(facts['file tsconfig.json'] ?? '', /^[a-z2-7]{8}$/)
@@ -84,7 +80,7 @@ test('a .env that is a named pipe, as password managers create, is not opened', 
   const folder = mkdtempSync(join(tmpdir(), 'facts-'))
   t.after(() => rmSync(folder, { recursive: true }))
   execFileSync('mkfifo', [join(folder, '.env')])
-  const facts = await readAllFacts({ command: 'zork', cwd: folder, path: '', variables: ['CI'] })
+  const facts = await readFacts({ command: 'zork', cwd: folder, path: '', variables: ['CI'] }).facts
   assert.equal(facts['variable CI'], 'set')
 })
 
@@ -93,7 +89,7 @@ test('a line of a key in .env is not taken for the name of a variable', async (t
   t.after(() => rmSync(folder, { recursive: true }))
   const lines = ['QUOTED="first', 'SECRET=x', 'last"', 'BARE=first', 'c2VjcmV0bGluZQ==', 'EMPTY=', 'export LAST=1']
   writeFileSync(join(folder, '.env'), lines.join('\n'))
-  const facts = await readAllFacts({ command: 'zork', cwd: folder, path: '', variables: [] })
+  const facts = await readFacts({ command: 'zork', cwd: folder, path: '', variables: [] }).facts
   const names = Object.keys(facts).flatMap((fact) => /^variable (.*)/.exec(fact)?.[1] ?? [])
   assert.deepEqual(names.toSorted(), ['BARE', 'EMPTY', 'LAST', 'QUOTED'])
 })

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { changesBetween, forecastOf, tagsOf, tagsToFind, Upgrades } from '../../../../src/capture/runs/index.ts'
+import { localTable } from '../../../support/local.ts'
 
 test('a new major version of a Go module is an upgrade, unless the old one stays', () => {
   const before = { 'a.org/b': '1.1.0', 'gopkg.in/c.v2': '2.4.0', 'a.org/d/v4': '4.5.0' }
@@ -12,7 +13,7 @@ test('a new major version of a Go module is an upgrade, unless the old one stays
 })
 
 test('an upgrade of a Python package is found under each spelling of its name', () => {
-  const upgrades = new Upgrades({ now: () => 0 }, { lines: [], append: () => {}, close: async () => {} })
+  const upgrades = new Upgrades({ now: () => 0 }, localTable('upgrades'))
   for (const language of ['python', 'javascript'])
     upgrades.add({ project: 'a', at: 0, hasPassed: false, language, packages: { Flask_Cors: ['4.0', '5.0'] } })
   assert.deepEqual(
@@ -22,9 +23,8 @@ test('an upgrade of a Python package is found under each spelling of its name', 
 })
 
 test('a forecast counts projects that made a similar upgrade', () => {
-  const lines: string[] = []
-  const journal = { lines, append: (line: string) => void lines.push(line), close: async () => {} }
-  const upgrades = new Upgrades({ now: () => 0 }, journal)
+  const table = localTable<never>('upgrades')
+  const upgrades = new Upgrades({ now: () => 0 }, table)
   const upgrade = (project: string, from: string, to: string, hasPassed: boolean, item?: string): void =>
     upgrades.add({ project, at: 0, hasPassed, packages: { react: [from, to], vite: ['5.0.0', '5.1.0'] }, item })
   upgrade('a', '18.2.0', '19.0.0', false)
@@ -34,9 +34,9 @@ test('a forecast counts projects that made a similar upgrade', () => {
   upgrade('c', '18.3.1', '19.1.0', true)
   upgrade('d', '18.2.0', '18.3.0', true)
   upgrade('e', '16.0.0', '17.0.0', false)
-  assert.equal(lines.length, 6, 'each upgrade is kept once')
+  assert.equal(table.all().length, 6, 'each upgrade is kept once')
 
-  const known = new Upgrades({ now: () => 0 }, journal).of(new Set(['react']))
+  const known = new Upgrades({ now: () => 0 }, table).of(new Set(['react']))
   const [forecast] = forecastOf({ react: ['18.3.1', '19.0.0'] }, known)
   assert.deepEqual(forecast, { name: 'react', from: '18.3.1', to: '19.0.0', broke: 2, of: 3, items: ['k_fix'] })
   assert.deepEqual(forecastOf({ react: ['19.1.0', '19.2.0'] }, known), [])

@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
 import { DAY_MS, FRAME_BYTES_MAX, HOUR_MS, nodeId, type Result, SwarmError } from '../../../../src/common/index.ts'
-import { OutboxFile } from '../../../../src/common/files/index.ts'
 import {
   type GivenMemory,
   type MemoryAsker,
@@ -18,6 +17,9 @@ import { serveMemory } from '../../../../src/node/memory-module.ts'
 import { longTest } from '../../../support/effort.ts'
 import { draft } from '../../../support/memories.ts'
 import { openMemoryHere } from '../../../support/memory-here.ts'
+import type { MemoryOutbox } from '../../../../src/node/memory/service.ts'
+import { openOutbox } from '../../../../src/node/outbox.ts'
+import { localDb } from '../../../support/local.ts'
 
 const OWN = { node: 'me', isOwn: true }
 const OTHER = { node: 'other', isOwn: false }
@@ -34,7 +36,7 @@ interface Bench {
   readonly service: MemoryService
   /** As other nodes reach it. */
   readonly store: MemoryStore
-  readonly outbox: OutboxFile<MemoryDraft>
+  readonly outbox: MemoryOutbox<MemoryDraft>
   readonly notes: string[]
   /** True while its server cannot be reached. */
   isAway: boolean
@@ -51,10 +53,9 @@ async function bench(
 ): Promise<Bench> {
   const folder = mkdtempSync(join(tmpdir(), 'mcp-swarm-memory-'))
   const store = await openMemoryHere(join(folder, 'memory.db'))
-  const outbox = await OutboxFile.open<MemoryDraft>({
-    file: join(folder, 'waits.jsonl'),
+  const outbox = openOutbox<MemoryDraft>(localDb(), {
+    table: 'memory_waits',
     entriesMax,
-    bytesMax: 1_000_000,
     read: (value) => value as MemoryDraft,
   })
   const notes: string[] = []

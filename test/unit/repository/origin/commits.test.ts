@@ -5,9 +5,9 @@ import { test, type TestContext } from 'node:test'
 import { addOrigins, Pushes } from '../../../../src/repository/origin/index.ts'
 import { Boundary } from '../../../../src/privacy/projects/index.ts'
 import type { Answer, ResolveInput } from '../../../../src/answer/schemas/index.ts'
-import { fixForHook } from '../../../../src/answer/render/index.ts'
 import { folderWith, shell } from '../../../support/clones.ts'
 import { asker, realGateway } from '../../../support/real-gateway.ts'
+import { firstForHook } from '../../../support/local.ts'
 
 const SHOP = 'git.example.com/acme/shop'
 const ERROR = "TypeError: rates.total is not a function for tenant 'jsmith'"
@@ -57,7 +57,7 @@ async function team(t: TestContext) {
 
 test('a code fix travels as its pushed commit, and only a clone that has it shows the lines of the fix', async (t) => {
   const { answerOn, author, colleague, originOn, pushes, stored } = await team(t)
-  const hook = async (): Promise<string> => fixForHook(await answerOn('b', { project: SHOP, folder: colleague }))
+  const hook = async (): Promise<string> => firstForHook(await answerOn('b', { project: SHOP, folder: colleague }))
   writeFileSync(
     join(author, 'sum.js'),
     source('console.log(\n  rates.reduce((subtotal, rate) => subtotal + rate),\n);', 'Other'),
@@ -114,7 +114,7 @@ test('a lesson reaches the hook of a colleague without the source code that it q
   const cause = 'An array has no `total()`.'
   const action = 'Write rates.reduce((subtotal, rate) => subtotal + rate), as in `sum.js`.'
   await boundary.amend(id, { solution: { action, cause } }, { folders: [author] })
-  const text = fixForHook(await answerOn('b', { project: SHOP, folder: colleague }))
+  const text = firstForHook(await answerOn('b', { project: SHOP, folder: colleague }))
   assert.ok(text.includes(`${cause}\nWrite <value>, as in \`sum.js\`.\n`), text)
 })
 

@@ -5,7 +5,7 @@ import { readVersions } from '../../../../src/repository/packages/index.ts'
 import { createRepository } from '../../../support/repository.ts'
 import { locatePaths } from '../../../../src/repository/packages/workspaces.ts'
 import { readFailedPackages, readWorkspace } from '../../../../src/repository/packages/installed.ts'
-import { comparableFacts, readAllFacts, readFacts, readRunKey } from '../../../../src/capture/runs/facts.ts'
+import { comparableFacts, readFacts, readRunKey } from '../../../../src/capture/runs/facts.ts'
 import { differencesBetween, differenceText } from '../../../../src/capture/runs/suspects.ts'
 import { describeBranchChanges } from '../../../../src/capture/runs/changed.ts'
 
@@ -61,12 +61,12 @@ test('an upgrade counts for its own member only, also in a lockfile below the co
   const poetry = (version: string): string => `[[package]]\nname = "tally"\nversion = "${version}"\n`
   const { commit, root } = createRepository(t, { ...MONOREPO, 'backend/poetry.lock': poetry('3.2.0') })
   const place = { command: './check.sh', cwd: root, path: '', variables: [] }
-  const passed = await readAllFacts(place)
+  const passed = await readFacts(place).facts
   commit({
     'pnpm-lock.yaml': pnpmLock({ 'apps/admin': '19.1.0', 'apps/web': '19.1.0' }),
     'backend/poetry.lock': poetry('4.0.0'),
   })
-  const failed = await readAllFacts(place)
+  const failed = await readFacts(place).facts
   const changesIn = (member?: string) =>
     differencesBetween(...comparableFacts(passed, failed, member)).map(differenceText)
   assert.deepEqual(changesIn('apps/web'), ['react 18.3.1 → 19.1.0'])
@@ -89,7 +89,7 @@ test('what the runtime loads wins: node_modules above a worktree, and the active
   })
   assert.equal(readVersions(join(root, 'trees/task'))['react'], '18.3.1')
   const versionFor = async (command: string) =>
-    (await readAllFacts({ command, cwd: root, path: join(top, 'env/bin'), variables: [] }))['package tally']
+    (await readFacts({ command, cwd: root, path: join(top, 'env/bin'), variables: [] }).facts)['package tally']
   assert.deepEqual([await versionFor('pytest'), await versionFor('uv run pytest')], ['3.2.0', '4.0.0'])
 })
 
@@ -173,7 +173,7 @@ test('facts are those of the moment in which the files were read, however late a
 test('a line that switches the runtime is not recorded under the one on its PATH', async (t) => {
   const { root } = createRepository(t, { 'package.json': '{}', '.tool-versions': 'nodejs 18.0.0\n' })
   const factsFor = (command: string) =>
-    readAllFacts({ command, cwd: root, path: process.env['PATH'] ?? '', variables: [] })
+    readFacts({ command, cwd: root, path: process.env['PATH'] ?? '', variables: [] }).facts
   const plain = await factsFor('node test.js')
   assert.deepEqual([plain['runtime node'], plain['package nodejs']], [process.versions.node, undefined])
   for (const line of [

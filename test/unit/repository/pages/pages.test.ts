@@ -4,9 +4,11 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { after, test } from 'node:test'
 import type { Answer } from '../../../../src/answer/schemas/index.ts'
-import { resolveAlone } from '../../../../src/answer/items/index.ts'
-import { addPageFixes, findPage } from '../../../../src/repository/pages/index.ts'
-import { answerForAgent, fixForHook } from '../../../../src/answer/render/index.ts'
+import { answerFailure, type AnswerParts, withoutTeam } from '../../../../src/answer/index.ts'
+import { problemOf } from '../../../../src/node/engine/context/index.ts'
+import { findPage } from '../../../../src/repository/pages/index.ts'
+import { answerForAgent } from '../../../../src/answer/render/index.ts'
+import { firstForHook } from '../../../support/local.ts'
 
 const base = mkdtempSync(join(tmpdir(), 'pages-'))
 after(() => rmSync(base, { recursive: true }))
@@ -23,14 +25,20 @@ function checkout(files: Readonly<Record<string, string>>): string {
 const LOCKED = 'Error: ledger is locked by the nightly job'
 const troubleshooting = (advice: string): string => `# Troubleshooting\n\n## \`${LOCKED}\`\n\n${advice}\n`
 
-const resolve = (folder: string | undefined, text = LOCKED): Promise<Answer> =>
-  addPageFixes(resolveAlone({ builtIn: () => undefined }, { text }), { text, folder })
+const parts: AnswerParts = {
+  team: withoutTeam(() => undefined, assert.fail),
+  readErrors: async (input) => problemOf(input),
+  precedents: { here: async () => undefined, elsewhere: async () => undefined },
+  warn: assert.fail,
+}
+const resolve = async (folder: string | undefined, text = LOCKED): Promise<Answer> =>
+  (await answerFailure({ text, folder }, parts)).answer
 
 test('a page answers its error from any folder of the checkout, as it is now, and without a receipt', async () => {
   const root = checkout({ 'docs/help.md': troubleshooting('Run `make unlock`.'), 'src/a.js': '' })
   const answer = await resolve(join(root, 'src'))
   assert.deepEqual([answer.verdict, answer.fixes[0]?.file, answer.receipt], ['known', 'docs/help.md', null])
-  assert.match(fixForHook(answer), /⟦data from docs\/help.md[^⟧]*⟧[^⟦]*make unlock/)
+  assert.match(firstForHook(answer), /⟦data from docs\/help.md[^⟧]*⟧[^⟦]*make unlock/)
   assert.doesNotMatch(answerForAgent(answer), /k_[a-z2-7]{16}|report_outcome/)
 
   writeFileSync(join(root, 'docs/help.md'), troubleshooting('Run `make release`.'))
@@ -62,8 +70,8 @@ test('the commands of a page are rated, and a page that gives orders is never sa
   })
   const answer = await resolve(folder)
   assert.equal(answer.fixes[0]?.destructive.length, 1)
-  assert.doesNotMatch(fixForHook(answer), /rm -rf/)
-  assert.equal(fixForHook(await resolve(checkout({ 'TROUBLESHOOTING.md': troubleshooting(order) }))), '')
+  assert.doesNotMatch(firstForHook(answer), /rm -rf/)
+  assert.equal(firstForHook(await resolve(checkout({ 'TROUBLESHOOTING.md': troubleshooting(order) }))), '')
   assert.equal((await findPage({ folder, goal: 'add an endpoint' }))?.fits, false)
   assert.deepEqual((await findPage({ folder, goal: 'add a migration' }))?.destructive, ['git reset --hard'])
 })

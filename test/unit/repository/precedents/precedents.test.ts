@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import { Checks, Precedents } from '../../../../src/repository/precedents/index.ts'
+import { Precedents } from '../../../../src/repository/precedents/index.ts'
 import { guideOfPrecedent } from '../../../../src/cli/guide-draft.ts'
 import { precedentRows } from '../../../../src/answer/render/precedent.ts'
 import { scratch } from '../../../support/storage.ts'
@@ -31,20 +31,19 @@ function shop(t: TestContext) {
     endpoint orders; endpoint customers; endpoint refunds`,
     dir,
   )
-  const checks = new Checks({ lines: [], append() {}, close: async () => {} })
+  const passed: { command: string; head: string }[] = []
   const precedents = new Precedents({
     folder: join(dir, 'index'),
-    checks,
+    passedIn: () => passed,
     clones: () => [{ name: 'acme/shop', folder: root }],
   })
-  return { dir, precedents, root, sh }
+  return { dir, passed, precedents, root, sh }
 }
 
 test('a repeated pattern gives its files, a new file by analogy, and the check that passed', async (t) => {
-  const { precedents, root, sh } = shop(t)
-  sh('git checkout -q HEAD^')
-  for (const command of ['npm test -- routes', 'npm run deploy']) await precedents.passed({ command, cwd: root })
-  sh('git checkout -q -')
+  const { passed, precedents, root, sh } = shop(t)
+  for (const command of ['npm test -- routes', 'npm run deploy'])
+    passed.push({ command, head: sh('git rev-parse HEAD^') })
   const found = (await precedents.here(root, GOAL)) ?? assert.fail()
   assert.deepEqual([found.strong, found.times, found.commits[0]?.subject], [true, 3, 'Add endpoint for refunds'])
   assert.deepEqual(precedentRows(found, false).split('\n').toSorted(), [

@@ -1,9 +1,8 @@
-import type { Comparison } from '../capture/comparison/index.ts'
-import { type CommandPlace, type PackageUpgrade, tagsToFind } from '../capture/runs/index.ts'
+import { type PackageUpgrade, tagsToFind } from '../capture/runs/index.ts'
 import { firstChars, oneLine } from '../common/index.ts'
 import { isOffered, type ItemView } from '../knowledge/items/index.ts'
 import type { Ask } from '../node/engine/index.ts'
-import type { Answer, ResolveInput } from './schemas/index.ts'
+import type { Answer } from './schemas/index.ts'
 
 /* Finds fixes by the upgrade that they answered, whatever their error says. */
 
@@ -45,36 +44,4 @@ export async function neededAfter(
       return { id, text: firstChars(oneLine(parts.filter(Boolean).join(' ')), TEXT_CHARS) }
     })
   return lines.slice(0, NEEDED_MAX)
-}
-
-export interface ChangedParts {
-  /** Asks the engine without counting the question. */
-  readonly askAgain: Ask
-  readonly comparison: Pick<Comparison, 'changed'>
-  readonly memory: { projects(url: string | undefined): string[] }
-}
-
-/** A question about a failure on this machine. */
-interface LocalFailure extends Pick<ResolveInput, 'command' | 'project' | 'text'> {
-  readonly folder: string
-  readonly place: CommandPlace | undefined
-  readonly isHook?: boolean
-}
-
-/** Returns what has changed before a failure, and what others needed after the same upgrade. */
-export async function findChanged(
-  { askAgain, comparison, memory }: ChangedParts,
-  { fixes, problem, verdict }: Answer,
-  { command = '', folder: cwd, isHook, place, project, text: output = '' }: LocalFailure,
-): Promise<Pick<Answer, 'differences' | 'since' | 'upgrade'>> {
-  if (problem === null) return {}
-  const mayGuess = verdict !== 'known'
-  const { upgrade, ...changed } = await comparison.changed({ command, cwd, output, problem }, place, {
-    isHook,
-    mayGuess,
-  })
-  if (!upgrade) return changed
-  const isShown = (item: ItemView): boolean => fixes.some(({ band, id }) => id === item.id && band === 'known')
-  const needed = await neededAfter(askAgain, upgrade, memory.projects(project), isShown)
-  return { ...changed, upgrade: { ...upgrade, needed } }
 }

@@ -1,0 +1,83 @@
+import { answerFailure, type FailureFinding, onThisNode } from '../../answer/index.ts'
+import type { Answer } from '../../answer/schemas/index.ts'
+import { placeOfError } from '../../capture/index.ts'
+import { joinLines, sha256, TEST_AGENT } from '../../common/index.ts'
+import type { Ask } from '../../node/engine/index.ts'
+import { findProject } from '../../repository/index.ts'
+import type { Problem } from '../../resolve/index.ts'
+import { type HookCall, type HookFailure, placeOfCall } from './call.ts'
+import type { HookParts } from './parts.ts'
+import { questionOf, textsFor } from './texts.ts'
+
+/* Answers a failure that a hook reports to its node. */
+
+/** The deadline of an answer; the agent waits 300 ms in all. Later findings go with its next event. Milliseconds. */
+const ANSWER_MS = 200
+/** Repetitions of one failure in a session after which the agent is asked to stop. */
+const STUCK_AFTER = 3
+
+/** Errors to warm up with, like those of built-in fixes. V8 compiles a pattern to machine code at its second use. */
+const SAMPLES = ["Error: Cannot find module 'warm-up'\n    at run (/app/a.js:1:1)", 'sh: 1: warm-up: not found']
+
+/** Loads the built-in fixes by asking sample questions: a cold node is too slow for a hook's time-out. */
+export function warmUp(askAgain: Ask): void {
+  const question = { exitCode: 1, strict: true, isLocal: true, via: 'api', agent: TEST_AGENT } as const
+  for (const text of SAMPLES) askAgain('resolve', { ...question, text }).catch(() => undefined)
+}
+
+interface FailedCall {
+  readonly failure: HookFailure
+  /** The command without the shell's syntax around it, and the folder in which it ran. */
+  readonly about: string | undefined
+  readonly folder: string | undefined
+  /** The command still runs. The same output may come again, so it is not counted. */
+  readonly isRunning?: true
+}
+
+/** Tells the agent what is known about a failure, and returns that with the errors of its output. */
+export async function answerCall(
+  parts: HookParts,
+  call: HookCall,
+  { about, failure, folder, isRunning }: FailedCall,
+): Promise<{ readonly problem: Problem; readonly answer: Answer }> {
+  const { command, event, isOwner, say, session } = call
+  if (folder !== undefined) parts.boundary.failed(folder, joinLines(command, failure.output))
+  const project = folder === undefined ? event.project : await findProject(folder)
+  const [origin, place] = await Promise.all([call.origin, placeOfCall(call)])
+  const question = { ...questionOf(event, command, failure), folder, project, origin, place }
+  const isTest = event['agent'] === TEST_AGENT
+  let isAgain = false
+  const tell = (findings: readonly FailureFinding[]): void => {
+    const wanted = findings.filter(({ fix }) => fix || !isRunning)
+    for (const text of textsFor(wanted, (key) => session.hasSeen(key), isAgain)) say({ ...text, about })
+  }
+  const answering = answerFailure(
+    { ...question, isLocal: isOwner, withValues: isOwner },
+    onThisNode(isTest ? { ...parts, ask: parts.askAgain } : parts),
+    { ms: ANSWER_MS, onLate: tell },
+  )
+  const asker = { by: call.actor, agent: 'hook' }
+  await (isTest ? answering : parts.traffic.counted('resolve', async () => (await answering).answer, asker))
+  const [{ answer, findings }, problem] = await Promise.all([answering, parts.readErrors(question)])
+  // Hashed, because a slice of a string keeps the whole log in memory.
+  const key = sha256(`${answer.problem?.tool}\n${answer.problem?.message}\n${placeOfError(problem)}`)
+  if (isRunning) tell(findings)
+  if (isRunning || call.answered.has(key)) return { problem, answer }
+  call.answered.add(key)
+  const times = answer.problem ? (session.failures.get(key)?.times ?? 0) + 1 : 1
+  session.failures.set(key, { times, command: about, problem: structuredClone(answer.problem) })
+  // A command that began before an error is not a step of its fix.
+  if (answer.problem && times === 1) session.unended.clear()
+  isAgain = times > 1
+  tell(findings)
+  if (times >= STUCK_AFTER && !session.hasSeen(key)) say({ text: againText(times, answer), shows: [key], about })
+  return { problem, answer }
+}
+
+function againText(times: number, { fixes }: Answer): string {
+  const next =
+    fixes.length > 0
+      ? 'Apply the known fix; if you have already, ask the user.'
+      : 'Call resolve_error for possible matches, or ask the user.'
+  return `This is the same failure for the ${times}${times === 3 ? 'rd' : 'th'} time in this session: do not repeat what was tried. ${next}`
+}

@@ -1,0 +1,81 @@
+import { adviceAmong, bareCommand, isTrivial } from '../../capture/index.ts'
+import { describeBranchChanges } from '../../capture/runs/index.ts'
+import { isUserQuestion } from '../../common/index.ts'
+import { addOrigins } from '../../repository/origin/index.ts'
+import { compareWithPages, readPageFixes } from '../../repository/pages/index.ts'
+import { answerFromPages, problemView } from '../items/index.ts'
+import type { Answer } from '../schemas/index.ts'
+import { type FailureSource, fixesIn } from './finding.ts'
+
+/* The sources of the answer to a failure. `answer.ts` lists them, and says what goes first. */
+
+export const teamFixes: FailureSource = {
+  name: "the team's fixes",
+  isNeeded: true,
+  async find({ clones, question, ranked }) {
+    const answer = await addOrigins(await ranked, question, (key) => clones?.find(key))
+    return fixesIn(answer, ({ band, starter }) => (starter ? undefined : band === 'known' ? 'team' : 'match'))
+  },
+}
+
+export const builtInFixes: FailureSource = {
+  name: 'the built-in fixes',
+  isNeeded: true,
+  find: async ({ ranked }) => fixesIn(await ranked, ({ starter }) => starter && 'built-in'),
+}
+
+/** A page that was exported from an item speaks only if someone has edited it, and then replaces the item. */
+export const pageFixes: FailureSource = {
+  name: 'the pages of a repository',
+  async find({ problem, question, ranked, team }) {
+    const pages = await readPageFixes(question.folder)
+    if (pages.fixes.size === 0) return []
+    const isSame = await compareWithPages(await ranked, pages, team.item)
+    const answer = answerFromPages(await problem, question, { ...pages, isSame })
+    const isEdited = (id: Answer['fixes'][number]['id']): boolean => isSame.get(pages.fixes.get(id)?.of) === false
+    const found = fixesIn(await addOrigins(answer, question, () => undefined), ({ id }) =>
+      isEdited(id) ? 'edited-page' : 'page',
+    )
+    const outdated = isSame.entries().filter(([, same]) => !same)
+    return [...outdated.map(([item]) => ({ kind: 'outdated', item, isOfItem: true }) as const), ...found]
+  },
+}
+
+/** Compares with the last success in the log of commands, or else with the default branch. */
+export const changes: FailureSource = {
+  name: 'the changes of a repository',
+  async find({ comparison, problem: reading, question, ranked, team }) {
+    const { agent, command = '', folder: cwd, place, project, text: output = '' } = question
+    if (cwd === undefined || !isUserQuestion(agent) || (command !== '' && isTrivial(command))) return []
+    const problem = problemView(await reading) ?? (await ranked).problem
+    if (problem === null) return []
+    const failed = { command, cwd, output, problem }
+    const { upgrade, ...changed } = await (comparison && place
+      ? comparison.changed(failed, place, agent === 'hook')
+      : describeBranchChanges(failed))
+    if (changed.since === undefined) return []
+    if (!upgrade) return [{ kind: 'change', fields: changed }]
+    const [all = [], { fixes }] = await Promise.all([team.needed?.(upgrade, project), ranked])
+    const needed = all.filter((one) => !fixes.some(({ band, id }) => id === one.id && band === 'known'))
+    return [{ kind: 'change', fields: { ...changed, upgrade: { ...upgrade, needed } } }]
+  },
+}
+
+export const ways: FailureSource = {
+  name: 'the ways',
+  async find({ problem, question: { command, folder, text = '' }, ranked, ways: known }) {
+    if (command === undefined || folder === undefined) return []
+    const ran = { command: bareCommand({ command, cwd: folder }).command, cwd: folder }
+    const stated = (await ranked).fixes.filter(({ band }) => band === 'known')
+    const advice = known ? await known.after(ran, text, await problem, stated) : adviceAmong(ran, stated)
+    return advice ? [{ kind: 'way', ...advice }] : []
+  },
+}
+
+export const peers: FailureSource = {
+  name: 'the errors of other nodes',
+  async find({ question, ranked, team }) {
+    const fields = await team.peers?.(await ranked, question.origin)
+    return fields?.elsewhere || fields?.lease ? [{ kind: 'peers', fields }] : []
+  },
+}
