@@ -46,7 +46,7 @@ import {
   type Attempt,
   Failures,
   isDuring,
-  type FollowedFailure as OpenFailure,
+  type Failure as OpenFailure,
   otherErrorsIn,
   SLACK_MS,
   withRepaired,
@@ -188,7 +188,7 @@ const WORKING_MS = 8 * HOUR_MS
 /** Drafts, and captures that wait for their lesson. */
 const WAITING_MAX = 20
 /** With these reasons something may have helped, but only whoever did it can say what. */
-const UNTOLD: ReadonlySet<Reason> = new Set(['chance', 'large', 'late', 'others', 'unsafe', 'unseen'])
+const UNTOLD: ReadonlySet<Reason> = new Set(['chance', 'large', 'unsafe', 'unseen'])
 
 /** Records failures, changes and successes of commands, and saves as a fix what made a failing command succeed. */
 export class Capture {
@@ -394,9 +394,9 @@ export class Capture {
     const stop = (reason: Reason): undefined => void this.#parts.captures.update(id, reason)
     if (typeof found === 'string') stop(found)
     // A lesson about a login might repeat its password.
-    const isAskable =
-      mayAsk && failure.known.length === 0 && !failure.steps.some(({ command }) => mayHoldSecret(command))
-    if (typeof found === 'string' && !(isAskable && UNTOLD.has(found))) return undefined
+    const own = failure.steps.filter(({ session = last.session }) => session === last.session)
+    const isAskable = mayAsk && failure.known.length === 0 && !own.some(({ command }) => mayHoldSecret(command))
+    if (typeof found === 'string' && !(isAskable && (UNTOLD.has(found) || failure.doubt))) return undefined
     const subfolders = await findSubfolders(root).catch(() => undefined)
     if (!subfolders) return stop('slow')
     const touched = cause ?? { steps: failure.steps.map(({ command }) => command) }

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { asSwarmError, messageOf, type NodeId, readRefusal } from '../common/index.ts'
+import { asSwarmError, messageOf, type NodeId, readRefusal, refusalText } from '../common/index.ts'
 import { isProjectNode, nodeFlags } from '../common/files/index.ts'
 import {
   Admission,
@@ -192,7 +192,7 @@ export class SwarmEntry {
   async #askAgain(admission: Admission, node: EntryNode, round: number, why: string): Promise<boolean> {
     const { key, state } = this.#parts
     const { swarm } = admission.authority
-    if (admission.isRevoked(key.self) || why === 'revoked') {
+    if (admission.isRevoked(key.self) || readRefusal(why).code === 'revoked') {
       // With the swarm's key, the new identity would join without asking.
       const aside = admission.hasKey ? `move ${state.swarmKey} away, ` : ''
       const flags = nodeFlags(this.#parts)
@@ -255,7 +255,7 @@ export class SwarmEntry {
     for (const { id, lastError = '' } of peers ?? []) {
       const { by, code } = readRefusal(lastError)
       const isRevoked = by === 'peer' && (code === 'revoked' || code === 'issuer-revoked')
-      if (isRevoked && admission.certificateOf(id)) this.#refusal ??= code
+      if (isRevoked && admission.certificateOf(id)) this.#refusal ??= lastError.slice(refusalText(by, '').length)
     }
     return this.#refusal
   }

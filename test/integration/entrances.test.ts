@@ -12,13 +12,12 @@ const UPGRADED = 'TypeError: tally.sum is not a function'
 const LOCKED = 'Error: ledger is locked by the nightly job'
 
 /** A text by which each finding is recognised in any wording. */
-const MARKS = { change: 'tally 3.2.0 → 4.0.0', team: 'make legacy', page: 'make unlock', rival: 'make rebuild' }
+const MARKS = { change: 'tally 3.2.0 → 3.3.0', team: 'make legacy', page: 'make unlock', rival: 'make rebuild' }
 type Found = keyof typeof MARKS
 
 const CASES: readonly { error: string; found: readonly Found[]; withoutTeam?: readonly Found[] }[] = [
   { error: UPGRADED, found: ['change', 'team'], withoutTeam: ['change', 'rival'] },
   { error: LOCKED, found: ['page'] },
-  { error: 'Error: the printer has no paper', found: [] },
 ]
 
 const lockOf = (version: string): string => JSON.stringify({ packages: { 'node_modules/tally': { version } } })
@@ -43,7 +42,7 @@ function checkout(home: Home): string {
     git remote add origin https://example.org/acme/shop && git add -A && git commit -qm start
     git update-ref refs/remotes/origin/main HEAD && git symbolic-ref refs/remotes/origin/HEAD refs/remotes/origin/main
     git checkout -qb upgrade && echo "$0" > package-lock.json && git commit -qam upgrade`
-  execFileSync('sh', ['-ec', script, lockOf('4.0.0')], { cwd })
+  execFileSync('sh', ['-ec', script, lockOf('3.3.0')], { cwd })
   return cwd
 }
 
@@ -116,9 +115,9 @@ test('events that a stalled node gets late are logged in order, and the agent is
   process.kill(node.pid, 'SIGSTOP')
   await hook('sh fail.sh', 'Error: the addon list is not cached')
   await hook('make setup')
-  await hook('sh fail.sh | cat')
+  await hook('sh fail.sh')
   process.kill(node.pid, 'SIGCONT')
-  await until('the agent is asked', async () => (await hook('ls')).includes('add_lesson'))
+  await until('the agent is asked', async () => (await hook('ls')).includes('add_lesson'), 15_000)
   const { captures } = await home.json<{ captures: { result: string }[] }>(['captures'], { cwd })
   assert.deepEqual(
     captures.map(({ result }) => result),

@@ -335,6 +335,7 @@ export function placeOf(
 
 /** Returns whether the caller had stopped waiting before the node read its request: the end of its socket is there too. */
 export async function hasLeft({ socket }: FastifyRequest): Promise<boolean> {
-  await nextTurn()
+  // The end is read in the turn of the event loop after the request.
+  await nextTurn().then(() => nextTurn())
   return socket.destroyed || socket.readableEnded
 }

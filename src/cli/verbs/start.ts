@@ -282,7 +282,10 @@ const printEvent: NodeOptions['onEvent'] = (event) => {
     case 'learned':
       return out(`${paint('cyan', '+')} learned ${counted(event.items, 'item')} from ${plain(event.from.join(', '))}`)
     case 'fixed':
-      return out(`${paint('green', '✓')} a fix by ${plain(event.from)} arrived for: ${plain(event.error)}`)
+      // No erasure reaches a file or a journal that has this output.
+      return out(
+        `${paint('green', '✓')} a fix by ${plain(event.from)} arrived${process.stdout.isTTY ? ` for: ${plain(event.error)}` : `: ${event.item}`}`,
+      )
     case 'note':
     case 'remark':
       return event.level === 'warn' || event.level === 'error' ? warn(plain(event.text)) : undefined

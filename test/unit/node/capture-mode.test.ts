@@ -82,7 +82,7 @@ test('the file that turns capture off is named, below its folder and above it', 
     writeFileSync(file, text)
     for (const folder of ['acme/api', '.']) {
       const off = await explainCaptureOff(join(top, folder))
-      assert.deepEqual([off?.why.includes(file), off?.isFault], [true, isFault], folder)
+      assert.deepEqual([off?.why.includes(file), off?.fault], [true, isFault && 'project'], folder)
     }
     assert.equal(await explainCaptureOff(join(top, 'web')), undefined)
   }

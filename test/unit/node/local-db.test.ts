@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { Captures, WayResults } from '../../../src/capture/index.ts'
 import { Runs, Upgrades } from '../../../src/capture/runs/index.ts'
-import { DAY_MS } from '../../../src/common/index.ts'
+import { DAY_MS, itemId } from '../../../src/common/index.ts'
 import { nodePaths, statePaths } from '../../../src/common/files/index.ts'
 import { testForTexts } from '../../../src/node/erased-texts.ts'
 import { importFormerFiles } from '../../../src/node/former-files.ts'
@@ -15,7 +15,7 @@ import { HandClock } from '../../support/gateway.ts'
 import { localDb } from '../../support/local.ts'
 import { scratch } from '../../support/storage.ts'
 
-const ITEM = 'k_aaaaaaaaaaaaaaaa'
+const ITEM = itemId('k_aaaaaaaaaaaaaaaa')
 const bytesIn = (dir: string): string =>
   readdirSync(dir)
     .map((name) => readFileSync(join(dir, name), 'latin1'))
