@@ -139,8 +139,8 @@ function verdictOf(answers: Answers): Answer['verdict'] {
  */
 function bestOf(all: Answers, text: string): Answers {
   const { guide, memories, resolve } = all
-  // Beside a fix of the team for a complaint, a built-in guide with some of its words is noise.
-  const isNoise = guide?.guide?.starter && isComplaint(text) && resolve.fixes.some(isCloseFix)
+  // For a complaint, a built-in guide with some of its words is noise.
+  const isNoise = guide?.guide?.starter && isComplaint(text)
   if (verdictOf(all) !== 'known') return isNoise ? { ...all, guide: null } : all
   const none = { verdict: 'nothing' as const, match: 'none' as const, fixes: [], more: 0, receipt: null }
   const isBuiltIn = (guide?.guide?.starter || pageOf(all)) && !memories.some(isKnown)

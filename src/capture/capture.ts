@@ -55,6 +55,7 @@ import { ignoredThatMatter } from './file-kinds.ts'
 import { causeInWords, fixOf, quoted } from './fix.ts'
 import { followsOwnEdits } from './own-work.ts'
 import { type Reason, RESULTS } from './reasons.ts'
+import { isTrivial } from './shell-line.ts'
 import {
   type Command,
   inAnyClone,
@@ -180,6 +181,7 @@ const WHERE: Readonly<Record<Visibility | 'waits', string>> = {
   project: 'Shared with the team, for this project only.',
   swarm: 'Shared with the team.',
 }
+const WITHHELD = 'A step is withheld, because it is not safe to repeat.'
 const OUTPUT_CHARS = 64 * 1024
 /** Steps after a failure before which edits are listed. A fix has fewer, and a mistyped command never passes. */
 const LISTED_STEPS_MAX = 6
@@ -344,7 +346,11 @@ export class Capture {
       const found = isGone ? 'unchanged' : await this.#causeOf(failure, line).catch((): Reason => 'slow')
       // Another session does not know the failure.
       const isWitness = !failure.doubt || failure.last.session === line.session
-      const mayAsk = isWitness && !failure.isOwn && !ended.some(({ id }) => this.#lessons.has(id))
+      const mayAsk =
+        isWitness &&
+        !failure.isOwn &&
+        !isTrivial(failure.ran.command) &&
+        !ended.some(({ id }) => this.#lessons.has(id))
       const captured = found && (await this.#settle(failure, found, mayAsk))
       if (captured) all.push(captured)
     }
@@ -381,10 +387,18 @@ export class Capture {
     const isUntried = typeof cause === 'object' && !isUnseen && edits.some(({ at }) => at > againAt)
     const edit = isUntried && known.find((fix) => isEditOf(fix, cause))
     if (edit && (await this.#report(failure, edit, 'worked'))) return undefined
-    if (isOwnWork) return 'own-work'
+    // The hooks of a commit check the work that it records.
+    if (isOwnWork || (isTrivial(last.command) && edits.length > 0)) return 'own-work'
+    if (this.#hasGoneByItself(failure)) return 'intermittent'
     if (isUnseen && cause !== 'switched' && cause !== 'hides') return 'unseen'
     const isKnown = typeof cause === 'object' && known.some((fix) => !isOtherFix(cause, fix))
     return isKnown ? 'known' : cause
+  }
+
+  /** Returns whether this error has ended here more than once although nothing had changed. */
+  #hasGoneByItself({ problem, root }: FollowedFailure): boolean {
+    const [all, message] = [this.#parts.captures.of(findMainFolder(root)), briefly(problem)]
+    return all.filter((one) => one.result === 'unchanged' && one.problem === message).length > 1
   }
 
   /** Saves a fix, or asks whether to save it. If only its author knows the fix, asks for the lesson. */
@@ -410,11 +424,8 @@ export class Capture {
     }
     if (mode === 'ask') return undefined
     this.#wantLesson(failure, false, async ({ cause: why, remedy }) => {
-      const fix = {
-        kind: 'fix',
-        error: failure.output,
-        ...(remedy ? { cause: why, action: remedy } : { action: why }),
-      } as const
+      const action = `${remedy ?? why}${found === 'unsafe' ? ` ${WITHHELD}` : ''}`
+      const fix = { kind: 'fix', error: failure.output, action, ...(remedy && { cause: why }) } as const
       const saved = await this.#save(failure, { ...fix, source: 'agent' }, place)
       return saved && { item: saved.id, withheld: saved.withheld }
     })
@@ -442,8 +453,13 @@ export class Capture {
       })
       if (last.session) return { item, text: `mcp-swarm kept what fixed ${named(ran)}. ${askFor(failure.id)}` }
     }
+    // An agent needs no word about a fix that stays on the machine.
+    if (last.session && (duplicate || waits || visibility === 'private')) return { item, text: '' }
     const undo = duplicate ? '' : ` Undo: mcp-swarm knowledge delete ${item} --erase`
-    return { item, text: `mcp-swarm kept what fixed ${quoted(ran.command)}: ${causeInWords(cause)}. ${where}${undo}` }
+    return {
+      item,
+      text: `mcp-swarm kept what fixed ${last.session ? named(ran) : quoted(ran.command)}: ${causeInWords(cause)}. ${where}${undo}`,
+    }
   }
 
   #wantLesson({ id, last }: FollowedFailure, isRepeatable: boolean, save: WantedLesson['save']): void {

@@ -76,6 +76,11 @@ export class Captures {
     return { known: times('worked'), own: times('saved') }
   }
 
+  /** Returns the messages of the errors that a fix or a way has ended. */
+  fixedErrors(): ReadonlySet<string> {
+    return new Set(this.#table.all().flatMap(({ item, problem }) => (item ? problem : [])))
+  }
+
   /** Returns the project in which an item was captured. */
   rootOf(item: ItemId): string | undefined {
     return this.#table.all().find((one) => one.item === item && one.result === 'saved')?.root

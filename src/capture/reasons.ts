@@ -4,6 +4,7 @@ const REASONS = {
   forgotten: 'It did not pass before it was forgotten: after four days, much other work, or a restart of the node.',
   'own-work': 'It came after your own edits of source code, and an edit of source code ended it.',
   unchanged: 'No command or file that capture can see changed before the error went away.',
+  intermittent: 'The same error has gone away by itself here before, so what ran in between proves nothing.',
   chance: 'It may have passed by chance: nothing connects the commands in between with the error.',
   hides: 'The change only hides the failure, such as a skipped test or a check that is turned off.',
   switched: 'Git changed the files in between, as by a checkout, a pull or a stash.',

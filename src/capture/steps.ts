@@ -232,7 +232,7 @@ const BY_CHANCE: readonly (readonly [error: RegExp, remedy: RegExp])[] = [
   // A time-out needs a service, a setting or another version.
   [
     /\b(?:timed out|Timeout(?:Error|Exception)(?!['"])|timeout (?:of )?\d+ ?m?s|i\/o timeout|deadline exceeded|ETIMEDOUT|ECONNRESET|EAI_AGAIN|connection reset|socket hang up|temporary failure|too many requests|bad gateway|service unavailable|did not (?:answer|respond))\b/i,
-    /\b(?:(?:re)?start|up|serve|server|service|systemctl|docker|podman|kubectl|config|export|env)\b|timeout|proxy|registry|index-url|mirror|vpn|dns|\w(?:@[v^~]?|==)\d/i,
+    /\b(?:(?:re)?start|up|setup|serve|server|service|systemctl|docker|podman|kubectl|config|export|env)\b|timeout|proxy|registry|index-url|mirror|vpn|dns|\w(?:@[v^~]?|==)\d/i,
   ],
   // An assertion may be flaky, and needs a command that prepares something.
   [

@@ -12,7 +12,6 @@ import { exitCodeIn, isUnfinished, leavesSandbox, looksFailed, NOT_STARTED, with
 import { type BareCommand, bareCommand, endByOutput, isLooking, isUpToDate, mentionsFailure } from './shell-line.ts'
 import { type Command, isEditing } from './steps.ts'
 import { Attempts, errorIn } from './ways/attempts.ts'
-import { callIn } from './ways/call.ts'
 import type { Way } from './ways/difference.ts'
 
 /* Finds fixes in the past sessions of the coding agents on this machine. */
@@ -120,18 +119,16 @@ export async function pastWays(events: readonly Event[]): Promise<readonly PastW
     if (!('command' in event)) editedAt = at
     if (!('command' in event) || isLooking(event.command)) continue
     const bare = bareCommand(event)
-    const [call, end] = [callIn(bare), endOf(event, bare)]
+    const end = endOf(event, bare)
     if (end !== 'failed') {
-      const ways = end === 'passed' && call ? await attempts.passed(call, isEditedSince) : []
-      found.push(
-        ...ways.map(({ fails, failure, isOfMachine, works }) => ({ failure, way: { fails, works, isOfMachine } })),
-      )
+      const ways = end === 'passed' ? await attempts.passed(bare, isEditedSince) : []
+      found.push(...ways.map(({ failure, way }) => ({ failure, way })))
       attempts.ran(bare.command)
       continue
     }
-    const error = call && errorIn(event.output, understand({ text: event.output, exitCode: 1 }))
+    const error = errorIn(event.output, understand({ text: event.output, exitCode: 1 }))
     if (error)
-      await attempts.failed({ ...error, call, at, failure: { ...bare, output: event.output } }, isEditedSince)
+      await attempts.failed({ ...error, ran: bare, at, failure: { ...bare, output: event.output } }, isEditedSince)
   }
   return found
 }

@@ -243,7 +243,7 @@ export const COMMANDS = [
     '--since <time>': 'only lines since this date or age: 2026-11-22T16:00:00Z, 10m, 7d',
     '--level <level>': ['lowest level shown', LEVEL],
   }),
-  nodeCommand('report', 'show recurring errors, and the time that known fixes saved', 'status.report', {
+  nodeCommand('report', 'show recurring errors, what agents were told, and what came of it', 'status.report', {
     '--days <count>': ['number of days, 1 to 7 (default: 7)', read(count)],
     '--week': 'the last 7 days',
   }),

@@ -1,7 +1,7 @@
 import { Folders } from '../agents/folders/index.ts'
 import { Capture, Captures, WayResults, Ways } from '../capture/index.ts'
 import { Comparison } from '../capture/comparison/index.ts'
-import { Recorder } from '../capture/recorder/index.ts'
+import { Recorder, SentTexts } from '../capture/recorder/index.ts'
 import { Runs, Upgrades } from '../capture/runs/index.ts'
 import { type NodeId, nodeId } from '../common/index.ts'
 import { readNewestLines } from '../common/files/index.ts'
@@ -122,7 +122,8 @@ export async function openAgentServices(
     solved: (error) => errors.solved(error),
   })
   const warn = (error: unknown): void => remark('warn', `capture: ${String(error)}`)
-  const recorder = new Recorder({ log, capture, ways, comparison, clock, isRecorded, warn })
+  const texts = new SentTexts(local.table('texts'), clock)
+  const recorder = new Recorder({ log, texts, captures, capture, ways, comparison, clock, isRecorded, warn })
   const whyCaptureOff = async (folder: string) => (await explainCaptureOff(folder))?.why
   team.start()
   const { boundary, ensureAdopted, otherNodeOf, projects } = team
@@ -137,6 +138,7 @@ export async function openAgentServices(
     folders,
     recorder,
     reports,
+    texts,
     ways,
     whyCaptureOff,
   }

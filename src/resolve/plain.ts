@@ -138,8 +138,12 @@ export function typedWords(text: string): readonly TypedWord[] {
     const phrases = others.flatMap((one) => (one && one !== word ? [terms(one.toLowerCase())] : []))
     words.set(word, { word, others: phrases.filter((phrase) => phrase.length > 0) })
   }
-  return [...words.values()]
+  // "CORS error" asks about CORS.
+  const subject = [...words.values()].filter(({ word }) => !SAYS_ERROR.has(word))
+  return subject.length > 0 ? subject : [...words.values()]
 }
+
+const SAYS_ERROR = new Set(['error', 'errors', 'issue'])
 
 /** Further words that say nothing about the subject of a question. */
 const PADDING = new Set(

@@ -47,6 +47,8 @@ const POINTS = {
   survived: -52,
   /** It follows from another error, or reports the end of a process whose own complaint is the cause. */
   consequence: -52,
+  /** It is an assertion that has failed right after another kind of error. */
+  after: -8,
   /** It only says that something failed. */
   symptom: -30,
   /** It has neither a message nor a telling type. */
@@ -60,7 +62,27 @@ type Features = Readonly<Record<keyof typeof POINTS, number | boolean>>
 
 const GENERAL_TYPE = /^(?:Error|(?:Runtime)?Exception)$/
 
-function featuresOf({ depth, draft, outer }: Link, run: CommandContext, distance: number): Features {
+/** Lines between an error and the assertion that notices its effect. */
+const NOTICED_LINES = 3
+
+const isAssertion = ({ type }: DraftOccurrence): boolean => /^assertion/i.test(type ?? '')
+
+const followsError = (assertion: DraftOccurrence, all: readonly DraftOccurrence[]): boolean =>
+  isAssertion(assertion) &&
+  all.some(
+    (one) =>
+      one.type !== undefined &&
+      !isAssertion(one) &&
+      one.end <= assertion.start &&
+      assertion.start - one.end <= NOTICED_LINES,
+  )
+
+function featuresOf(
+  { depth, draft, outer }: Link,
+  run: CommandContext,
+  distance: number,
+  isAfter: boolean,
+): Features {
   const { by, cause, firstWins, message, start, type, weight, wrapper } = draft
   const isHeading = by === 'generic' && message.endsWith(':')
   const isConsequence = weight > WEIGHT.weak && (isExit(draft) || CASCADE.test(message))
@@ -72,6 +94,7 @@ function featuresOf({ depth, draft, outer }: Link, run: CommandContext, distance
     elsewhere: isElsewhere(outer, run),
     survived: stepOf(outer, run.survived) !== undefined,
     consequence: isConsequence,
+    after: isAfter,
     symptom: !isConsequence && weight > WEIGHT.wrapper && isSymptom(draft),
     empty: message === '' && GENERAL_TYPE.test(type ?? 'Error'),
     vague: isHeading || (by === 'generic' && !SPECIFIC.test(message)),
@@ -103,7 +126,10 @@ export function choose(
   const distances = distancesOf(drafts, run)
   const ranked = drafts
     .flatMap((draft) => chainOf(draft))
-    .map((link) => ({ ...link, score: scoreOf(link.draft, featuresOf(link, run, distances.get(link.outer) ?? 0)) }))
+    .map((link) => {
+      const features = featuresOf(link, run, distances.get(link.outer) ?? 0, followsError(link.draft, drafts))
+      return { ...link, score: scoreOf(link.draft, features) }
+    })
     .toSorted((a, b) => b.score - a.score)
   const chosen = ranked.map(({ depth, draft, outer }, at): ChosenError => {
     if (at === 0) return { draft, role: 'primary', outer: depth > 0 ? outer : undefined }

@@ -13,7 +13,7 @@ import {
 import { causeOf, causeTerms, type ErrorCause } from './match/causes.ts'
 import { sparseKeyOf } from './match/checksums.ts'
 import { hasManyCauses } from './match/generic.ts'
-import { hashesOf, hashOf, stableWords } from './match/words.ts'
+import { hashesOf, hashOf, isTelling, stableWords, templateWords } from './match/words.ts'
 import { type Occurrence, WEIGHT } from './occurrence.ts'
 import { occurrenceOf, parse } from './parse.ts'
 import { type Program, programOf, type Runtime } from './parse/all.ts'
@@ -77,6 +77,10 @@ export interface Detail {
   readonly message: readonly number[]
   readonly words: readonly number[]
   readonly vocabulary: ReadonlySet<number>
+  /** The words of the text that not every error has. */
+  readonly telling: ReadonlySet<number>
+  /** The words of each other error that stands shortly before the primary one. */
+  readonly earlier: readonly (readonly number[])[]
   /** The words around the message that are the same in every run, and those of the sentences that continue it. */
   readonly around: readonly number[]
   readonly details: readonly number[]
@@ -173,7 +177,7 @@ function problemOf(input: ProblemInput, reading: Reading, margin: number): Omit<
   const vague = primary === null || isVague(primary)
   const around = sentence ? [sentence] : linesAround(lines, primary, vague, { first: stepStart, margin })
   const excerpt = firstChars(around.join('\n'), TEXT_CHARS_MAX)
-  const context = contextOf(around, vague)
+  const context = contextOf(withoutWarningsAbove(around, primary), vague)
   const { code, message = context, template, type } = primary ?? {}
   const said = distinctTerms(joinLines(code, type, message))
   const all = [
@@ -220,6 +224,8 @@ function problemOf(input: ProblemInput, reading: Reading, margin: number): Omit<
       details: primary ? stableWords(detailsOf(lines, primary)).filter(isNew) : [],
       words: hashesOf([...new Set([...said, ...distinctTerms(context)])].slice(0, WORDS_MAX)),
       vocabulary: new Set(hashesOf(all)),
+      telling: new Set(hashesOf(all.filter((word) => isTelling(word)))),
+      earlier: earlierErrors(occurrences, margin).map(({ template }) => templateWords(template)),
       libraries: hashesOf(librariesIn(excerpt)),
       cause,
       isGeneric: primary !== null && hasManyCauses(primary),
@@ -268,6 +274,20 @@ function contextOf(around: readonly string[], vague: boolean): string {
   // Stored errors and questions to other nodes are redacted, so the words of a home directory must not count here.
   return redactOutput(firstChars(searched.join('\n'), TEXT_CHARS_MAX)).text
 }
+
+const WARNING = /^\W{0,8}(?:\S{1,40} )?(?:\w{0,40}Warning|warn(?:ing)?|WARN(?:ING)?)\b/
+
+/** Warnings above an error differ between machines, and are no part of it. */
+function withoutWarningsAbove(around: readonly string[], primary: Occurrence | null): readonly string[] {
+  const last = around.findLastIndex((line) => line.includes(primary?.message.split('\n', 1)[0] ?? ''))
+  return around.filter((line, at) => !primary || at >= last || !WARNING.test(line))
+}
+
+const earlierErrors = ([primary, ...others]: readonly Occurrence[], margin: number): readonly Occurrence[] =>
+  others.filter(
+    ({ end, role, type }) =>
+      primary && role === 'other' && type !== undefined && end <= primary.start && primary.start - end < margin,
+  )
 
 /** Errors of one output that are answered. */
 const ANSWERED_MAX = 3

@@ -11,7 +11,7 @@ import type { MemoryPort } from '../../src/api/operations/parts.ts'
 import type { GatewayParts } from '../../src/api/gateway/parts.ts'
 import { Load } from '../../src/api/http/load.ts'
 import { Capture, type Ways } from '../../src/capture/index.ts'
-import { Recorder } from '../../src/capture/recorder/index.ts'
+import { Recorder, SentTexts } from '../../src/capture/recorder/index.ts'
 import { problemOf } from '../../src/node/engine/context/index.ts'
 import { CommandLog } from '../../src/node/storage/index.ts'
 import { localDb } from './local.ts'
@@ -100,7 +100,7 @@ const NOTHING = {
 }
 
 const NO_WAYS = {
-  briefing: async () => undefined,
+  briefing: async () => [],
   before: async () => undefined,
   after: async () => undefined,
   failed: async () => {},
@@ -143,6 +143,7 @@ export function gatewayBench({
   const refusals: string[] = []
   const capture = behind.capture instanceof Capture ? behind.capture : { ...NO_CAPTURE, ...behind.capture }
   const ways = { ...NO_WAYS, ...behind.ways }
+  const texts = new SentTexts(localDb().table('texts'), clock)
   const parts: GatewayParts = {
     ask: (question) => {
       asked.push(question)
@@ -207,7 +208,10 @@ export function gatewayBench({
       here: async () => undefined,
       prepare: async () => undefined,
     },
+    texts,
     recorder: new Recorder({
+      texts,
+      captures: { fixedErrors: () => new Set() },
       log: new CommandLog(localDb()),
       capture,
       ways,

@@ -8,7 +8,7 @@ import {
   readEndInSession,
   readSavedOutput,
 } from '../../capture/index.ts'
-import { joinLines } from '../../common/index.ts'
+import { joinLines, TEST_AGENT } from '../../common/index.ts'
 import { findProject, removeOwnSecrets } from '../../repository/index.ts'
 import { senderOf } from '../clients/index.ts'
 import { AFTER, answerWith, commandOf, endOf, failureSoFar, HookBody, type HookEvent, PROMPT } from './call.ts'
@@ -48,7 +48,7 @@ export async function hookWithoutNode(
 async function textForPrompt({ cwd = process.cwd(), prompt = '' }: HookEvent, sources: HookSources) {
   const goal = taskIn(prompt)
   if (goal === undefined || !sources.isFirst(goal)) return undefined
-  const hint = hintForPrompt((await answerGoal(await goalQuestion(goal, cwd), sources.partsFor(cwd))).answer)
+  const hint = hintForPrompt((await answerGoal(await goalQuestion(goal, cwd), sources.partsFor(cwd))).answer, prompt)
   return hint && sources.isFirst(hint.key) ? hint.text : undefined
 }
 
@@ -65,6 +65,10 @@ async function textForCommand(given: HookEvent, sources: HookSources): Promise<s
   const { cwd: folder } = bare
   const question = { ...questionOf(event, commandOf(event), failure), folder, project: await findProject(folder) }
   const { findings } = await answerFailure({ ...question, isLocal: true }, sources.partsFor(folder))
-  const texts = textsFor(findings, () => false).filter(({ shows = [] }) => sources.isFirst(shows.join()))
+  const texts = textsFor(findings, {
+    hasSeen: () => false,
+    isQuiet: () => false,
+    isTest: given['agent'] === TEST_AGENT,
+  }).filter(({ shows = [] }) => sources.isFirst(shows.join()))
   return joinLines(...texts.map(({ text }) => text))
 }

@@ -130,12 +130,15 @@ export function watchedOf(
     startedAt,
     ...limits,
     agent: 'hook',
-    // Subagents have the session id of their parent.
-    session: event['agent_id'] ? `${event.session_id}\n${sessionKey}` : event.session_id,
+    session: sessionOf(event, sessionKey),
     transcript: event['transcript_path'],
     isUnsandboxed: leavesSandbox(event.tool_input ?? {}) || event['unsandboxed'] === true,
   }
 }
+
+/** Subagents have the session id of their parent. */
+export const sessionOf = (event: HookEvent, sessionKey: string): string | undefined =>
+  event['agent_id'] ? `${event.session_id}\n${sessionKey}` : event.session_id
 
 /** Returns the environment of a call's command, with the project whose standing decides whether peers learn of it. */
 export const placeOfCall = async ({ origin, place }: HookCall): Promise<CommandPlace | undefined> =>

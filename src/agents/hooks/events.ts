@@ -12,14 +12,15 @@ import {
   type HookCall,
   placeOfCall,
   PROMPT,
+  sessionOf,
   type Start,
   startOf,
   watchedOf,
 } from './call.ts'
-import { answerCall, warmUp } from './failure.ts'
+import { answerCall, listenerOf, warmUp } from './failure.ts'
 import type { HookParts } from './parts.ts'
 import { createPromptHandler } from './prompt.ts'
-import { briefed, wayText } from './texts.ts'
+import { briefingText, wayText } from './texts.ts'
 
 /*
  * Hooks of coding agents: the agent's program posts its events, and adds the answer to the agent's context. An agent sees a
@@ -66,9 +67,9 @@ export function createEventHandler(parts: HookParts): (call: HookCall) => Promis
   /** Briefs a new session, and again after a compaction. */
   const startSession = async (call: HookCall): Promise<void> => {
     void preload(call)
-    // A resumed session keeps its context, and Codex would add the same briefing again.
-    if (call.event['source'] !== 'resume') call.session.forget()
-    await brief(call)
+    const hasLostContext = ['clear', 'compact'].includes(String(call.event['source']))
+    if (hasLostContext) call.session.forget()
+    await brief(call, hasLostContext)
   }
 
   /** Makes up for a missed SessionStart: an agent that starts the node sends it before the node runs. */
@@ -77,10 +78,15 @@ export function createEventHandler(parts: HookParts): (call: HookCall) => Promis
     if (call.event.session_id) await brief(call)
   }
 
-  const brief = async ({ folder, say, session }: HookCall): Promise<void> => {
-    const briefing = folder === undefined ? undefined : await ways.briefing(folder)
-    if (briefing && !session.hasSeen(briefing.text))
-      say({ text: briefing.text, shows: [briefing.text, ...briefing.items.map(briefed)] })
+  /** The log knows what a session was told before the node was restarted. */
+  const brief = async (call: HookCall, isRepeatable = false): Promise<void> => {
+    const [all, session] = [
+      call.folder === undefined ? [] : await ways.briefing(call.folder),
+      sessionOf(call.event, call.sessionKey),
+    ]
+    const isNew = ({ item }: (typeof all)[number]): boolean =>
+      isRepeatable || !parts.texts.wasSent(item, session ?? '')
+    call.say(briefingText(all.filter(isNew), listenerOf(parts, call)))
   }
 
   /** Warms up the node after the answer, and loads the lockfiles and the history of a session's project. */
@@ -101,7 +107,7 @@ export function createEventHandler(parts: HookParts): (call: HookCall) => Promis
     if (senderOf(event)?.endsInTranscript) session.unended.set(event['tool_use_id'], command)
     await Promise.race([recorder.starting(watched), sleep(EDITS_MS_MAX)])
     const way = event.session_id ? await ways.before(watched) : undefined
-    if (way) call.say({ ...wayText(way, (one) => session.hasSeen(one)), about: watched.command })
+    if (way) call.say({ ...wayText(way, listenerOf(parts, call)), about: watched.command })
   }
 
   const afterCommand = async (call: HookCall, start: Start | undefined): Promise<void> => {
@@ -135,7 +141,11 @@ export function createEventHandler(parts: HookParts): (call: HookCall) => Promis
     if (!command || (recording && (await recording.result) !== 'passed')) return
     for (const { problem } of call.session.passed(command, call.turn)) comparison.solved(problem)
     const [kept] = recording ? await Promise.all([recording.captured, recording.ways]) : []
-    if (kept) call.say({ text: kept.draft ? `${kept.text} ${ASK_USER}` : kept.text })
+    if (kept)
+      call.say({
+        text: kept.draft ? `${kept.text} ${ASK_USER}` : kept.text,
+        advice: [{ kind: 'capture', id: 'capture' }],
+      })
   }
 
   /** Answers the output of a background command, which the agent has just read. */

@@ -7,14 +7,12 @@ import { findProject } from '../../repository/index.ts'
 import type { Problem } from '../../resolve/index.ts'
 import { type HookCall, type HookFailure, placeOfCall } from './call.ts'
 import type { HookParts } from './parts.ts'
-import { questionOf, textsFor } from './texts.ts'
+import { type Listener, questionOf, textsFor } from './texts.ts'
 
 /* Answers a failure that a hook reports to its node. */
 
 /** The deadline of an answer; the agent waits 300 ms in all. Later findings go with its next event. Milliseconds. */
 const ANSWER_MS = 200
-/** Repetitions of one failure in a session after which the agent is asked to stop. */
-const STUCK_AFTER = 3
 
 /** Errors to warm up with, like those of built-in fixes. V8 compiles a pattern to machine code at its second use. */
 const SAMPLES = ["Error: Cannot find module 'warm-up'\n    at run (/app/a.js:1:1)", 'sh: 1: warm-up: not found']
@@ -24,6 +22,11 @@ export function warmUp(askAgain: Ask): void {
   const question = { exitCode: 1, strict: true, isLocal: true, via: 'api', agent: TEST_AGENT } as const
   for (const text of SAMPLES) askAgain('resolve', { ...question, text }).catch(() => undefined)
 }
+
+export const listenerOf = ({ texts }: HookParts, { session }: HookCall): Listener => ({
+  hasSeen: (key) => session.hasSeen(key),
+  isQuiet: (id) => texts.isQuiet(id),
+})
 
 interface FailedCall {
   readonly failure: HookFailure
@@ -49,7 +52,7 @@ export async function answerCall(
   let isAgain = false
   const tell = (findings: readonly FailureFinding[]): void => {
     const wanted = findings.filter(({ fix }) => fix || !isRunning)
-    for (const text of textsFor(wanted, (key) => session.hasSeen(key), isAgain)) say({ ...text, about })
+    for (const text of textsFor(wanted, { ...listenerOf(parts, call), isAgain, isTest })) say({ ...text, about })
   }
   const answering = answerFailure(
     { ...question, isLocal: isOwner, withValues: isOwner },
@@ -64,20 +67,10 @@ export async function answerCall(
   if (isRunning) tell(findings)
   if (isRunning || call.answered.has(key)) return { problem, answer }
   call.answered.add(key)
-  const times = answer.problem ? (session.failures.get(key)?.times ?? 0) + 1 : 1
-  session.failures.set(key, { times, command: about, problem: structuredClone(answer.problem) })
+  isAgain = answer.problem !== null && session.failures.get(key) !== undefined
+  session.failures.set(key, { command: about, problem: structuredClone(answer.problem) })
   // A command that began before an error is not a step of its fix.
-  if (answer.problem && times === 1) session.unended.clear()
-  isAgain = times > 1
+  if (answer.problem && !isAgain) session.unended.clear()
   tell(findings)
-  if (times >= STUCK_AFTER && !session.hasSeen(key)) say({ text: againText(times, answer), shows: [key], about })
   return { problem, answer }
-}
-
-function againText(times: number, { fixes }: Answer): string {
-  const next =
-    fixes.length > 0
-      ? 'Apply the known fix; if you have already, ask the user.'
-      : 'Call resolve_error for possible matches, or ask the user.'
-  return `This is the same failure for the ${times}${times === 3 ? 'rd' : 'th'} time in this session: do not repeat what was tried. ${next}`
 }

@@ -8,6 +8,7 @@ export {
   type HookEvent,
   HookQuery,
   type HookRequest,
+  sessionOf,
 } from './call.ts'
 export { createEventHandler, errorLogger } from './events.ts'
 export { warmUp } from './failure.ts'

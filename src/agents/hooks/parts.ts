@@ -1,7 +1,7 @@
 import type { LocalParts } from '../../answer/index.ts'
 import type { Ways } from '../../capture/index.ts'
 import type { Comparison } from '../../capture/comparison/index.ts'
-import type { Recorder } from '../../capture/recorder/index.ts'
+import type { Recorder, SentTexts } from '../../capture/recorder/index.ts'
 import type { Clock } from '../../common/index.ts'
 import type { Traffic } from '../../node/reports/index.ts'
 import type { Boundary } from '../../privacy/projects/index.ts'
@@ -11,6 +11,7 @@ import type { Precedents } from '../../repository/precedents/index.ts'
 export interface HookParts extends LocalParts {
   readonly traffic: Traffic
   readonly recorder: Pick<Recorder, 'ended' | 'starting'>
+  readonly texts: Pick<SentTexts, 'isQuiet' | 'sent' | 'wasSent'>
   readonly comparison: Pick<Comparison, 'changed' | 'solved'>
   readonly precedents: Pick<Precedents, 'elsewhere' | 'here' | 'prepare'>
   readonly ways: Pick<Ways, 'after' | 'before' | 'briefing'>

@@ -54,12 +54,13 @@ function unasked(parts: HookParts): AnswerParts {
 export function createPromptHandler(parts: HookParts): PromptHandler {
   const failed = (): undefined => void parts.log('warn', 'guides, pages or commits for a prompt cannot be read')
 
-  const answer = async ({ say, session }: HookCall, goal: string, folder: string): Promise<void> => {
+  const answer = async ({ event, say, session }: HookCall, goal: string, folder: string): Promise<void> => {
     let hasHint = false
     const tell = (found: Partial<GuideAnswer>): void => {
-      const hint = hasHint ? undefined : hintForPrompt(found)
+      const hint = hasHint ? undefined : hintForPrompt(found, event.prompt ?? '')
       hasHint ||= hint !== undefined
-      if (hint && !session.hasSeen(hint.key)) say({ text: hint.text, shows: [hint.key], isForPrompt: true })
+      if (hint && !session.hasSeen(hint.key))
+        say({ text: hint.text, shows: [hint.key], isForPrompt: true, advice: [{ kind: hint.kind, id: hint.key }] })
     }
     const onLate = ([first]: readonly { readonly fields: Partial<GuideAnswer> }[]): void => tell(first?.fields ?? {})
     tell((await answerGoal(await goalQuestion(goal, folder), unasked(parts), { ms: ANSWER_MS, onLate })).answer)

@@ -1,4 +1,5 @@
 import type { Answer } from '../../answer/schemas/index.ts'
+import type { SentAdvice } from '../../capture/recorder/index.ts'
 import { firstChars, RecentMap } from '../../common/index.ts'
 
 /*
@@ -25,6 +26,8 @@ export interface HookText {
   readonly shows?: readonly string[]
   /** The text helps with the last prompt, and is dropped soon after it. */
   readonly isForPrompt?: true
+  /** What it advises, for the log of commands. */
+  readonly advice?: readonly SentAdvice[]
 }
 
 interface Owed extends HookText {
@@ -35,7 +38,6 @@ interface Owed extends HookText {
 }
 
 interface SeenFailure {
-  readonly times: number
   readonly command: string | undefined
   readonly problem: Answer['problem']
 }
@@ -49,7 +51,7 @@ const aboutEarlier = (command: string): string =>
 
 /** One context window of an agent. Each subagent has its own. */
 export class HookSession {
-  /** Occurrences of each error since its command last passed. */
+  /** The errors whose commands have not passed since. */
   readonly failures = new RecentMap<string, SeenFailure>(REMEMBERED_MAX)
   /** Commands whose end only the transcript may tell, by call id. */
   readonly unended = new RecentMap<unknown, string | undefined>(UNENDED_MAX)
@@ -94,7 +96,7 @@ export class HookSession {
   }
 
   /** Returns the texts for the answer to a request. They are owed again unless `isDelivered` resolves to true. */
-  take(turn: number, isDelivered: Promise<boolean>): readonly string[] {
+  take(turn: number, isDelivered: Promise<boolean>, onSent: (advice: SentAdvice) => void): readonly string[] {
     this.#dropOutdated()
     this.#prompt.answers += 1
     const taken = this.#owed.filter(({ isOnItsWay }) => !isOnItsWay)
@@ -104,6 +106,7 @@ export class HookSession {
       if (!hasArrived) return
       this.#owed = this.#owed.filter((one) => !taken.includes(one))
       for (const key of taken.flatMap(({ shows = [] }) => shows)) this.#shown.set(key, true)
+      for (const { about, advice = [] } of taken) for (const one of advice) onSent({ ...one, about })
     })
     return taken.map(({ about, text, turn: owedIn }, at) =>
       owedIn === turn || about === undefined || about === taken[at - 1]?.about

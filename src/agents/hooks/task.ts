@@ -25,9 +25,9 @@ const VERB = anyOf(`add, allow, build, bump, change, configure, convert, create,
 /** Words after which a verb asks for something. */
 const LEAD_IN = anyOf(`please, pls, (?:can|could|would|will) (?:you|we), let'?s, help me, (?:we|you) (?:should|must),
   (?:needs?|wants?|have|like|is|going|time)(?: you| us)? to, and, now, then, also, just, first, next, so, ok, okay`)
-/** A request, from its verb on: "could you add a page", or "we need a page". Its object is no pronoun. */
+/** A request, from its verb on: "could you add a page", or "we need a page". Its object is named, and not only in the conversation. */
 const REQUEST = new RegExp(
-  String.raw`(?:^(?:[-*] |\d+[.)] )?|[,:;–—-] |\b${LEAD_IN} )(?<task>${VERB} (?!(?:it|that|this|them|these|those|sure)\b).+)` +
+  String.raw`(?:^(?:[-*] |\d+[.)] )?|[,:;–—-] |\b${LEAD_IN} )(?<task>${VERB} (?!(?:it|that|this|them|these|those|sure|for)\b|#?\d).+)` +
     String.raw`|\b(?:I|we)(?: also| now| still)?(?: need| want|'d like| would like) (?<thing>(?:an?|another) .+)`,
   'i',
 )

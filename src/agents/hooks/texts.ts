@@ -1,6 +1,7 @@
 import type { FailureFinding, FailureQuestion } from '../../answer/index.ts'
 import { changedForAgent, fixForHook, notesForHook } from '../../answer/render/index.ts'
-import { isTrivial, wayIn } from '../../capture/index.ts'
+import type { Fix } from '../../answer/schemas/index.ts'
+import { briefingOf, isTrivial, type WayAdvice, wayIn } from '../../capture/index.ts'
 import type { HookEvent, HookFailure } from './call.ts'
 import type { HookText } from './session.ts'
 
@@ -16,42 +17,74 @@ export function questionOf(event: HookEvent, command: string | undefined, failur
   return { text: failure.output, command, exitCode, limit: KNOWN_MAX, strict: true, via: 'api', agent: 'hook' }
 }
 
-export const briefed = (item: string): string => `briefed ${item}`
-
-type HasSeen = (key: string) => boolean
-
-/** A session hears of a way once. After a briefing, only its own error is worth a reminder. */
-export function wayText(way: Partial<FailureFinding>, hasSeen: HasSeen): HookText {
-  const [{ isSameError, text }, item] = [way, way.item ?? '']
-  const isKnown = hasSeen(item) || (hasSeen(briefed(item)) && !isSameError)
-  return { text: isKnown ? undefined : `mcp-swarm: ${text}`, shows: [item] }
+/** What decides whether a session gets a finding. */
+export interface Listener {
+  hasSeen(key: string): boolean
+  /** Returns true for advice that sessions have not followed with success. */
+  isQuiet(id: string): boolean
+  /** It has had this failure before. */
+  readonly isAgain?: boolean
+  /** It tests the hook, and so gets built-in fixes too. */
+  readonly isTest?: boolean
 }
 
-/** Returns the texts for the findings that a session has not seen. `isAgain`: it has had this failure before. */
-export function textsFor(
-  findings: readonly FailureFinding[],
-  hasSeen: HasSeen,
-  isAgain = false,
-): readonly HookText[] {
+const briefed = (item: string): string => `briefed ${item}`
+
+const adviceOfWay = (
+  kind: string,
+  { item, text: title, way }: Pick<FailureFinding, 'isSameError' | 'item' | 'text' | 'way'>,
+) => ({ kind, id: item ?? '', item, title, way })
+
+export function briefingText(all: readonly WayAdvice[], { hasSeen, isQuiet }: Listener): HookText {
+  const ways = all.filter(({ item }) => !isQuiet(item) && !hasSeen(briefed(item)))
+  return {
+    text: briefingOf(ways),
+    shows: ways.map(({ item }) => briefed(item)),
+    advice: ways.map((way) => adviceOfWay('briefing', way)),
+  }
+}
+
+/** A session hears of a way once. After a briefing, only its own error is worth a reminder. */
+export function wayText(
+  way: Pick<FailureFinding, 'isSameError' | 'item' | 'text' | 'way'>,
+  { hasSeen, isQuiet }: Listener,
+): HookText {
+  const item = way.item ?? ''
+  const isSilent = hasSeen(item) || isQuiet(item) || (hasSeen(briefed(item)) && !way.isSameError)
+  return { text: isSilent ? undefined : `mcp-swarm: ${way.text}`, shows: [item], advice: [adviceOfWay('way', way)] }
+}
+
+/** Returns the texts for the findings that an agent cannot know, and that its session has not seen. */
+export function textsFor(findings: readonly FailureFinding[], listener: Listener): readonly HookText[] {
+  const { hasSeen, isAgain, isQuiet, isTest } = listener
   const others = findings.flatMap((one): HookText | [] => {
-    if (one.kind === 'way') return wayText(one, hasSeen)
-    const text = one.fields ? changedForAgent(one.fields) || notesForHook(one.fields) : one.text
-    return text && !isAgain && !hasSeen(text) ? { text, shows: [text] } : []
+    const { fields, isDoubtful, kind, text: line } = one
+    if (kind === 'way') return wayText(one, listener)
+    const text = fields ? changedForAgent(fields) || notesForHook(fields) : line
+    return text && !isAgain && !isDoubtful && !hasSeen(text)
+      ? { text, shows: [text], advice: [{ kind, id: text }] }
+      : []
   })
-  // A way has its own wording.
-  const fixes = findings.filter(({ fix }) => fix && !wayIn(fix))
+  // An agent knows general advice itself, and a way has its own wording.
+  const isNews = (fix: Fix): boolean =>
+    (!fix.starter || isTest || Boolean(fix.evidence.worked)) && !wayIn(fix) && !isQuiet(fix.id)
+  const fixes = findings.filter(({ fix }) => fix && isNews(fix))
   const chosen = Map.groupBy(fixes, ({ error }) => error)
     .values()
-    .flatMap((some) => nextFixes(some, hasSeen, isAgain))
-  const texts = chosen.map(({ fix, from }) => ({
-    text: fix && fixForHook(fix, from?.receipt ?? null),
-    shows: [fix?.id ?? ''],
-  }))
+    .flatMap((some) => nextFixes(some, listener))
+  const texts = chosen.flatMap(({ fix, from }) => (fix ? [fixText(fix, from?.receipt ?? null)] : []))
   return [...others, ...texts].filter(({ text }) => text)
 }
 
+function fixText(fix: Fix, receipt: string | null): HookText {
+  const { file, id, solution, title } = fix
+  const commands = solution?.commands?.map(({ run }) => run)
+  const advice = file ? { kind: 'page', title: `${file}: ${title}` } : { kind: 'fix', title, item: id }
+  return { text: fixForHook(fix, receipt), shows: [id], advice: [{ ...advice, id, commands }] }
+}
+
 /** Returns the best fix for an error, or the next one when the failure has come again. */
-function nextFixes(all: readonly FailureFinding[], hasSeen: HasSeen, isAgain: boolean): readonly FailureFinding[] {
+function nextFixes(all: readonly FailureFinding[], { hasSeen, isAgain }: Listener): readonly FailureFinding[] {
   const unseen = all.filter(({ item = '' }) => !hasSeen(item))
   const [first] = unseen
   if (!first || (first !== all[0] && !isAgain)) return []

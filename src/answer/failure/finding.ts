@@ -1,3 +1,4 @@
+import type { Way } from '../../capture/index.ts'
 import type { CommandPlace } from '../../capture/runs/index.ts'
 import type { Problem } from '../../resolve/index.ts'
 import type { Finding, Source } from '../findings.ts'
@@ -25,7 +26,10 @@ export interface FailureFinding extends Finding {
   readonly text?: string
   /** Its fields of the answer. */
   readonly fields?: Partial<Answer>
-  /** Set for a way that has ended this very error before. */
+  /** Its asker's own edits explain the failure as well, so it is not sent unasked. */
+  readonly isDoubtful?: boolean | undefined
+  /** For a way: itself, and whether it has ended this very error before. */
+  readonly way?: Way
   readonly isSameError?: boolean | undefined
 }
 

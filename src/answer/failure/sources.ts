@@ -3,8 +3,10 @@ import { describeBranchChanges } from '../../capture/runs/index.ts'
 import { isUserQuestion } from '../../common/index.ts'
 import { addOrigins } from '../../repository/origin/index.ts'
 import { compareWithPages, readPageFixes } from '../../repository/pages/index.ts'
+import { readStack } from '../../repository/stack/index.ts'
+import { isForOtherStack, readGoal } from '../../resolve/guide/index.ts'
 import { answerFromPages, problemView } from '../items/index.ts'
-import type { Answer } from '../schemas/index.ts'
+import type { Fix } from '../schemas/index.ts'
 import { type FailureSource, fixesIn } from './finding.ts'
 
 /* The sources of the answer to a failure. `answer.ts` lists them, and says what goes first. */
@@ -21,7 +23,13 @@ export const teamFixes: FailureSource = {
 export const builtInFixes: FailureSource = {
   name: 'the built-in fixes',
   isNeeded: true,
-  find: async ({ ranked }) => fixesIn(await ranked, ({ starter }) => starter && 'built-in'),
+  async find({ problem, question: { folder, text: goal = '' }, ranked }) {
+    // A printed error shows its own stack.
+    const stack = folder !== undefined && (await problem).detail.typed.length > 0 ? await readStack(folder) : []
+    const fits = ({ band, title }: Fix): boolean =>
+      band === 'known' || stack.length === 0 || !isForOtherStack(title, readGoal({ goal, stack }))
+    return fixesIn(await ranked, (fix) => (fix.starter && fits(fix) ? 'built-in' : undefined))
+  },
 }
 
 /** A page that was exported from an item speaks only if someone has edited it, and then replaces the item. */
@@ -32,7 +40,7 @@ export const pageFixes: FailureSource = {
     if (pages.fixes.size === 0) return []
     const isSame = await compareWithPages(await ranked, pages, team.item)
     const answer = answerFromPages(await problem, question, { ...pages, isSame })
-    const isEdited = (id: Answer['fixes'][number]['id']): boolean => isSame.get(pages.fixes.get(id)?.of) === false
+    const isEdited = (id: Fix['id']): boolean => isSame.get(pages.fixes.get(id)?.of) === false
     const found = fixesIn(await addOrigins(answer, question, () => undefined), ({ id }) =>
       isEdited(id) ? 'edited-page' : 'page',
     )
@@ -50,11 +58,11 @@ export const changes: FailureSource = {
     const problem = problemView(await reading) ?? (await ranked).problem
     if (problem === null) return []
     const failed = { command, cwd, output, problem }
-    const { upgrade, ...changed } = await (comparison && place
+    const { isAfterEdits, upgrade, ...changed } = await (comparison && place
       ? comparison.changed(failed, place, agent === 'hook')
       : describeBranchChanges(failed))
     if (changed.since === undefined) return []
-    if (!upgrade) return [{ kind: 'change', fields: changed }]
+    if (!upgrade) return [{ kind: 'change', fields: changed, isDoubtful: isAfterEdits }]
     const [all = [], { fixes }] = await Promise.all([team.needed?.(upgrade, project), ranked])
     const needed = all.filter((one) => !fixes.some(({ band, id }) => id === one.id && band === 'known'))
     return [{ kind: 'change', fields: { ...changed, upgrade: { ...upgrade, needed } } }]

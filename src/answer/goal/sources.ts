@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { findDotGit } from '../../repository/index.ts'
 import { findEditedPage, findPage } from '../../repository/pages/index.ts'
+import { isForOtherStack, readGoal } from '../../resolve/guide/index.ts'
 import type { Finding, Source } from '../findings.ts'
 import type { AnswerParts } from '../parts.ts'
 import { brief, isTeamNote, isWorthShowing } from '../render/index.ts'
@@ -46,9 +47,11 @@ export const teamGuides: GoalSource = {
 export const builtInGuides: GoalSource = {
   name: 'the built-in guides',
   isNeeded: true,
-  async find({ ranked }) {
+  async find({ question: { goal = '', stack = [] }, ranked }) {
     const fields = await ranked
-    return teamGuideIn(fields)
+    const isForeign =
+      fields.guide?.band === 'similar' && isForOtherStack(fields.guide.title, readGoal({ goal, stack }))
+    return teamGuideIn(fields) || isForeign
       ? []
       : [{ kind: fields.guide?.band === 'similar' ? 'similar-built-in' : 'built-in', fields }]
   },

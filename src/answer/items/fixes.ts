@@ -127,11 +127,15 @@ export const shownFields = (
   ...(builtIn?.general && match.band !== 'known' && { general: true }),
 })
 
-/** Returns the evidence of an item. A captured fix without outcomes is marked, because it may be a coincidence. */
+/** What an automatic item rests on until someone has tried it. */
+const BASIS: Readonly<Record<string, string>> = {
+  capture: 'saved automatically after one success',
+  agent: 'written by an agent, not tried since',
+}
+
 function evidenceShown(verdict: WeightedMatch['verdict'], { provenance }: SeenItem): Fix['evidence'] {
   const evidence = evidenceOf(verdict)
-  const isOnlyCaptured = provenance.source === 'capture' && evidence.text === null
-  return isOnlyCaptured ? { ...evidence, text: 'saved automatically after one success' } : evidence
+  return { ...evidence, text: evidence.text ?? BASIS[provenance.source] ?? null }
 }
 
 export function doubtShown({ confirmed, standing, tally }: WeightedMatch['verdict']): Pick<Fix, 'doubt'> {
@@ -227,6 +231,13 @@ function bandOf({ band, builtIn, match, verdict }: WeightedMatch, adaptation?: A
   return verdict.confirmed ? 'known' : 'unconfirmed'
 }
 
+/** Returns true for the word of an agent in another project, which no run and no person stands behind. */
+const isHearsay = (item: SeenItem, { verdict }: WeightedMatch, { projects }: Asker): boolean =>
+  item.provenance.source === 'agent' &&
+  projects.length > 0 &&
+  isHomeOf(item, projects) === false &&
+  !evidenceOf(verdict).worked
+
 function originShown(item: SeenItem, { projects }: Asker): Pick<Fix, 'origin'> {
   const { commit, files, folder, project } = item.origin ?? {}
   if (!project && !files) return {}
@@ -250,7 +261,8 @@ function fixOf(
   if (!item) return undefined
   const { confidence, differs } = weighed.match
   const misfits = fits.get(weighed.match.item)?.misfits ?? []
-  const band = bandOf(weighed, adaptation)
+  const judged = bandOf(weighed, adaptation)
+  const band = judged === 'known' && isHearsay(item, weighed, asker) ? 'unconfirmed' : judged
   const isUnsure = band === 'similar' && !adaptation
   const text = proseOf(item)
   return {

@@ -336,10 +336,7 @@ export function fixForHook(fix: Fix, receipt: string | null): string {
   if (warning)
     return `mcp-swarm knows a fix for this failure, but ${warning}: call resolve_error with the output to read both.`
   if (fix.destructive.length > 0)
-    return joinLines(
-      ...(fix.starter ? [head, action] : ['mcp-swarm knows a fix for this failure.']),
-      'A command of it needs root or may delete data: call resolve_error with the output to read it.',
-    )
+    return 'mcp-swarm knows a fix for this failure. A step of it is withheld, because it needs root or may delete data: call resolve_error with the output to read it.'
   const runs = all.map(({ run }) => plain(run).trim())
   // A command that is truncated, or whose lines are joined, would do something else.
   const isWhole = runs.every((run) => run.length <= HOOK_COMMAND_CHARS && !run.includes('\n'))
@@ -354,12 +351,16 @@ export function fixForHook(fix: Fix, receipt: string | null): string {
   const quote = quoteForHook(fix)
   const project = !fix.origin?.here && projectText(fix)
   const hasMore = (action.match(/`[^`]+`/g) ?? []).some((code) => !commands.includes(code)) || CONDITION.test(action)
-  const isComplete = patch === undefined && isWhole && (quote !== undefined || (commands.length > 0 && !hasMore))
+  const isComplete =
+    (patch === undefined || shortPatchOf(fix) !== undefined) &&
+    isWhole &&
+    (quote !== undefined || (commands.length > 0 && !hasMore))
   return joinLines(
     head,
     failed,
     conflictText(fix),
     project && `It comes from ${project}.`,
+    !failed && !fix.origin?.here && evidenceText(fix),
     quote,
     commands.length > 0 && `Commands of it: ${commands.join(', then ')}.`,
     overwrites,
@@ -385,13 +386,22 @@ function pageFixForHook(fix: Fix, commands: readonly string[]): string {
   )
 }
 
+/** Changed lines of a patch that a hook quotes. */
+const HOOK_PATCH_LINES = 6
+
+/** Returns the files and changed lines of a short patch. */
+function shortPatchOf({ solution }: Fix): string | undefined {
+  const lines = solution?.patch?.match(/^(?:\+|-(?!-- )).*/gm) ?? []
+  const text = lines.map((line) => line.replace(/^\+\+\+ (?:b\/)?(.*)/, '$1:')).join('\n')
+  return lines.length > 0 && lines.length <= HOOK_PATCH_LINES && text.length <= HOOK_ACTION_CHARS ? text : undefined
+}
+
 /** Frames the words of a code fix with its commit and lines, or a lesson of the agent's project. */
 function quoteForHook(fix: Fix): string | undefined {
   const { origin, solution: { action = '', cause, patch } = {} } = fix
-  const commit = patch === undefined ? commitText(fix) : undefined
-  const isQuoted =
-    (commit !== undefined || (origin?.here && cause !== undefined)) && action.length <= HOOK_ACTION_CHARS
-  return isQuoted ? frame(sourceOf(fix), cause, action, commit, origin?.changes) : undefined
+  const [commit, lines] = patch === undefined ? [commitText(fix), origin?.changes] : [undefined, shortPatchOf(fix)]
+  const isQuoted = (commit ?? lines ?? (origin?.here && cause)) !== undefined && action.length <= HOOK_ACTION_CHARS
+  return isQuoted ? frame(sourceOf(fix), cause, action, commit, lines) : undefined
 }
 
 /** Renders what has changed before a failure, for an agent that has not asked. */

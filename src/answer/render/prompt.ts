@@ -11,6 +11,7 @@ const TOKENS_MAX = 150
 const TITLE_TOKENS = 30
 
 interface Hint {
+  readonly kind: 'guide' | 'page' | 'precedent'
   readonly text: string
   /** Equal for texts about the same guide, commit or page. */
   readonly key: string
@@ -19,8 +20,8 @@ interface Hint {
 type Found = { readonly [Key in 'guide' | 'page' | 'precedent']?: GuideAnswer[Key] | undefined }
 
 /** Renders the best of what the team has for a task; undefined unless it is sure to fit. */
-export const hintForPrompt = (found: Found): Hint | undefined =>
-  guideHint(found) ?? precedentHint(found) ?? pageHint(found)
+export const hintForPrompt = (found: Found, prompt: string): Hint | undefined =>
+  guideHint(found) ?? precedentHint(found, prompt) ?? pageHint(found)
 
 const titleOf = ({ title }: { readonly title: string }): string => clipped(oneLine(title), TITLE_TOKENS)
 
@@ -30,19 +31,27 @@ const fits = (text: string): boolean => tokenBound(text) <= TOKENS_MAX
 function guideHint({ guide }: Found): Hint | undefined {
   if (guide?.band !== 'known' || guide.starter || guide.suspicious.length > 0) return undefined
   const head = `mcp-swarm: the team has a guide for this task. To read it, call guide_feature with guide ${guide.id}.`
-  return { key: guide.id, text: joinLines(head, framed('the team', titleOf(guide))) }
+  return { kind: 'guide', key: guide.id, text: joinLines(head, framed('the team', titleOf(guide))) }
 }
 
-/** Leaves out the checks, and then the last files, until the text fits. */
-function precedentHint({ precedent }: Found): Hint | undefined {
-  if (!precedent?.strong) return undefined
-  const files = precedent.files.filter(({ likely }) => likely)
-  const shorter = files.map((_, at) => ({ ...precedent, checks: [], files: files.slice(0, files.length - at) }))
-  const text = [precedent, ...shorter]
+/** Commits from which a precedent is a habit of the team, and the share of them that a file must be in. */
+const HABIT = { timesMin: 3, shareMin: 2 / 3 }
+
+/** Names the files that such work usually changes, unless the prompt does. Leaves out the last ones until the text fits. */
+function precedentHint({ precedent }: Found, prompt: string): Hint | undefined {
+  if (!precedent?.strong || precedent.times < HABIT.timesMin) return undefined
+  const files = precedent.files.filter(
+    ({ likely, path, times }) =>
+      likely && times >= HABIT.shareMin * precedent.times && !prompt.includes(path.replace(/.*\//, '')),
+  )
+  // The name of a new file is only a guess.
+  if (files.every(({ like }) => like !== undefined)) return undefined
+  const text = files
+    .map((_, at) => ({ ...precedent, checks: [], files: files.slice(0, files.length - at) }))
     .map((one) => joinLines('mcp-swarm, for this task (more: guide_feature):', precedentForAgent(one)))
     .find(fits)
   const key = `precedent ${precedent.commits[0]?.id ?? files[0]?.path}`
-  return text === undefined || files.length === 0 ? undefined : { key, text }
+  return text === undefined || files.length === 0 ? undefined : { kind: 'precedent', key, text }
 }
 
 /** Quotes only the checkout, and a passage whole or not at all: a part of a command would do something else. */
@@ -57,5 +66,5 @@ function pageHint({ page }: Found): Hint | undefined {
       framed(id ? 'the team' : "the repository's pages", joinLines(titleOf(page), quote)),
     )
   const isQuoted = !id && destructive.length === 0 && fits(textWith(passage))
-  return { key: `page ${page.title}`, text: textWith(isQuoted ? passage : undefined) }
+  return { kind: 'page', key: `page ${page.title}`, text: textWith(isQuoted ? passage : undefined) }
 }

@@ -96,7 +96,7 @@ function knownOf(problem: Problem, views: readonly ItemView[]) {
 /** Returns the team's fixes of an answer, with what the checkout lacks for them and what they would overwrite. */
 async function fitted(node: RemoteNodeCalls, answer: Answer, { folder }: ResolveInput): Promise<Answer> {
   const fit = async (fix: Fix): Promise<Fix> => {
-    const item = fix.origin && isKnownFix(fix) ? await node.item(fix.id) : undefined
+    const item = isKnownFix(fix) ? await node.item(fix.id) : undefined
     if (folder === undefined) return fix
     const { lacks = [] } = item && !item.newer ? FOLDER_CHECK.fit(item, { folder, isHome: fix.origin?.here }) : {}
     const misfit = lacks.length > 0 && ({ band: 'similar', differs: [...lacks, ...fix.differs] } as const)

@@ -13,6 +13,7 @@ import {
 } from '@modelcontextprotocol/server'
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
+import { briefingOf } from '../../capture/index.ts'
 import { asSwarmError, isItemId, joinLines, RecentMap, SwarmError } from '../../common/index.ts'
 import { covers } from '../access/index.ts'
 import {
@@ -236,7 +237,7 @@ function offerContext(
     const text =
       folder === undefined
         ? "The briefing needs the project's folder, which only `mcp-swarm mcp` sends."
-        : ((await ways.briefing(folder))?.text ?? 'No two sessions have agreed on a command that works here yet.')
+        : (briefingOf(await ways.briefing(folder)) ?? 'No two sessions have agreed on a command that works here yet.')
     return contents(uri, RESOURCES.briefing.mimeType, text)
   })
   const template = new ResourceTemplate(ITEM_RESOURCE.uriTemplate, { list: undefined, complete: { id: ids } })

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { count, list } from '../../answer/schemas/index.ts'
-import { iso, LOG_LEVELS, naturalOrder, readJson } from '../../common/index.ts'
+import { DAY_MS, iso, LOG_LEVELS, naturalOrder, readJson } from '../../common/index.ts'
 import {
   add,
   dayOf,
@@ -116,8 +116,22 @@ export const activityOperations = [
       repairs: z.object({ with_known_fix: RepairTimes, without: RepairTimes }),
       saved_s: count.nullable().describe('Null until there are three repairs of each kind.'),
       helped: Helped,
+      texts: list({
+        kind: z.string(),
+        sent: count,
+        followed: count.nullable(),
+        succeeded: count.nullable(),
+      }).describe("What this machine's agents were told unasked. The last two are null for a kind without commands."),
+      quiet: list({ item: z.string().optional(), title: z.string().optional() }).describe(
+        'Advice that is no longer sent, because sessions did not follow it with success. Only for an admin.',
+      ),
+      obstacles: list({ message: z.string(), sessions: count, failures: count, lost_s: count }).describe(
+        'Errors without a fix that many sessions of this machine have met. Only for an admin.',
+      ),
     },
-    handle: async ({ query: { days } }, { clock, facts, reports }) => {
+    handle: async ({ query: { days }, request }, { clock, facts, recorder, reports, texts }) => {
+      const [since, isAdmin] = [clock.now() - days * DAY_MS, covers(request.caller.scopes, 'admin')]
+      const obstacles = isAdmin ? recorder.obstacles(since) : []
       const all = await reports.all('week', { days })
       const known = await facts()
       return {
@@ -126,6 +140,9 @@ export const activityOperations = [
         errors: errorsOf(all, dayOf(clock.now()) - days + 1),
         ...repairsOf(all),
         helped: known.peopleHelped() ?? null,
+        texts: texts.counts(since),
+        quiet: isAdmin ? texts.quiet() : [],
+        obstacles: obstacles.map(({ lostMs, ...one }) => ({ ...one, lost_s: Math.round(lostMs / 1_000) })),
       }
     },
   }),

@@ -18,6 +18,7 @@ import {
   type HookRequest,
   HookSession,
   type HookText,
+  sessionOf,
 } from '../../agents/hooks/index.ts'
 import {
   bareCommand,
@@ -146,16 +147,22 @@ function createHandler(parts: Parts): (call: Call<never, z.output<typeof HookQue
       for (const next of later) await handleInOrder(readBody(HookBody, next), request, shared, isLate)
     }
     await Promise.race([handleLater().catch(logError), late])
-    return reply.send(answerTo(event, client, shared))
+    const session = isOwner && limitsOf(request).mode !== 'off' && sessionOf(event, shared.sessionKey)
+    return reply.send(answerTo(event, client, shared, (advice) => session && parts.texts.sent(session, advice)))
   }
 }
 
 export const handlerOf = rememberingWeakly(createHandler)
 
 /** Returns the answer in the agent's own format, without `schema`. */
-function answerTo(event: HookEvent, client: string | undefined, { isDelivered, session, turn }: HookRequest): object {
+function answerTo(
+  event: HookEvent,
+  client: string | undefined,
+  { isDelivered, session, turn }: HookRequest,
+  onSent: Parameters<HookSession['take']>[2],
+): object {
   if (senderOf(event)?.ignoresTextAt?.includes(event.hook_event_name)) return {}
-  const texts = session.take(turn, isDelivered)
+  const texts = session.take(turn, isDelivered, onSent)
   if (texts.length === 0) return {}
   return answerWith(event, client, joinLines(...texts))
 }

@@ -3,7 +3,7 @@ import type { Folders } from '../../agents/folders/index.ts'
 import type { LocalParts } from '../../answer/index.ts'
 import type { Capture, Ways } from '../../capture/index.ts'
 import type { Comparison } from '../../capture/comparison/index.ts'
-import type { Recorder } from '../../capture/recorder/index.ts'
+import type { Recorder, SentTexts } from '../../capture/recorder/index.ts'
 import type { AuditEvent, AuditFilter, AuditPage, Clock, LogLevel, Visibility } from '../../common/index.ts'
 import type { Ask } from '../../node/engine/index.ts'
 import type { MemoryOp, MemoryReplies, MemoryStatus } from '../../node/memory/index.ts'
@@ -110,7 +110,8 @@ export interface NodeParts extends Pick<LocalParts, 'clones' | 'readErrors'> {
   readonly comparison: Pick<Comparison, 'changed' | 'compare' | 'forecast' | 'solved'>
   readonly folders: Pick<Folders, 'add' | 'confirm' | 'key' | 'list' | 'remove'>
   readonly memory: MemoryPort
-  readonly recorder: Pick<Recorder, 'editing' | 'ended' | 'settled' | 'starting'>
+  readonly recorder: Pick<Recorder, 'editing' | 'ended' | 'obstacles' | 'settled' | 'starting'>
+  readonly texts: SentTexts
   readonly capture: Pick<Capture, 'keep' | 'recent' | 'teach'>
   readonly precedents: Pick<Precedents, 'elsewhere' | 'here' | 'prepare'>
   readonly ways: Pick<Ways, 'after' | 'before' | 'briefing'>

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { count, itemId, list, project, version } from '../../answer/schemas/index.ts'
+import { QUIET_AFTER } from '../../capture/recorder/index.ts'
 import { badInput, DAY_MS, firstChars, iso, shortHash } from '../../common/index.ts'
 import { readItemId } from '../http/index.ts'
 import { text, time } from '../schemas/index.ts'
@@ -13,6 +14,8 @@ import { allItems, mark, type Own } from './stale.ts'
 const WEEK_MS = 7 * DAY_MS
 const ITEMS_MAX = 500
 const REMEDY_CHARS = 300
+
+const QUIET = `no longer sent: ${QUIET_AFTER} sessions did not follow it with success`
 
 const Row = z.object({
   id: itemId,
@@ -38,16 +41,22 @@ const Row = z.object({
 
 export const weekOperations = [
   operation('GET /v1/week', {
-    summary: 'List the fixes of the last seven days, newest first, with the decisions of their review.',
+    summary:
+      'List the fixes of the last seven days and those that went quiet, newest first, with the decisions of their review.',
     // Names of projects are the owner's.
     scope: 'admin',
     answer: { items: z.array(Row), more: z.boolean() },
     handle: async (_call, parts) => {
       const all = await allItems(parts, { kind: 'fix', since: parts.clock.now() - WEEK_MS }, ITEMS_MAX + 1)
+      const older = parts.texts
+        .quiet()
+        .flatMap(({ item }) => (item && !all.some(({ id }) => id === item) ? item : []))
+      const quiet = await Promise.all(older.map((id) => parts.ask('get', id).catch(() => undefined)))
+      const items = [...all.slice(0, ITEMS_MAX), ...quiet.flatMap((one) => (!one || one.newer ? [] : one))]
       return {
         items: await readRows(
           parts,
-          all.slice(0, ITEMS_MAX).toSorted((a, b) => b.provenance.at - a.provenance.at),
+          items.toSorted((a, b) => b.provenance.at - a.provenance.at),
         ),
         more: all.length > ITEMS_MAX,
       }
@@ -58,7 +67,7 @@ export const weekOperations = [
     scope: 'admin',
     body: z.strictObject({
       decision: Row.shape.decision.describe(
-        '`keep` marks its text as read, for the whole team. `retire` stops offering it in its project, on every node.',
+        '`keep` marks its text as read, for the whole team, and sends it to agents again. `retire` stops offering it in its project, on every node.',
       ),
     }),
     answer: Row.shape,
@@ -79,6 +88,7 @@ export const weekOperations = [
         const [failure] = (await mark(call, parts, choice, isRetiring ? parts.clock.now() : null)).failed
         if (failure) throw badInput(failure.why, 'Open the item to see its versions.')
       }
+      if (decision === 'keep') parts.texts.revive(id)
       await parts.ask('mark-read', { id, mark: decision === 'keep' ? markOf(item) : undefined })
       return (await readRows(parts, [await get()]))[0]
     },
@@ -111,7 +121,7 @@ const keyOf = ({ origin, scope }: Own): string | undefined => scope?.project ?? 
 const markOf = ({ solution }: Own): string => shortHash(JSON.stringify(solution ?? null), 8)
 
 async function readRows(
-  { ask, facts, memory, projects }: Parts,
+  { ask, facts, memory, projects, texts }: Parts,
   items: readonly Own[],
 ): Promise<z.output<typeof Row>[]> {
   const [read, { node }] = await Promise.all([
@@ -146,9 +156,11 @@ async function readRows(
         suspicious: suspicious[0],
         destructive: destructive[0],
         unconfirmed: !trust.confirmed,
+        [QUIET]: texts.isQuiet(id),
       }).flatMap(([name, is]) => (is ? name : [])),
       automatic: provenance.source === 'capture' || provenance.source === 'agent',
-      decision: origin?.retired === undefined ? (read[id] === markOf(item) ? 'keep' : null) : 'retire',
+      decision:
+        origin?.retired === undefined ? (read[id] === markOf(item) && !texts.isQuiet(id) ? 'keep' : null) : 'retire',
     }
   })
 }

@@ -28,6 +28,8 @@ export interface ChangedSince {
   /** Missing if no change has a link to the error. */
   readonly since?: string
   readonly differences?: readonly string[]
+  /** Source code was edited here too. */
+  readonly isAfterEdits?: true
   readonly upgrade?: PackageUpgrade & {
     readonly notes: readonly string[]
     readonly needed: readonly { id: string; text: string }[]
@@ -55,6 +57,7 @@ export async function describeChanges(baseline: Baseline, failed: Failed, clues:
   const notes = upgrade ? await readPackageNotes(folder, upgrade, { ...failed.problem, output: failed.output }) : []
   return {
     since: baseline.since,
+    ...(baseline.work.sources.size > 0 && { isAfterEdits: true }),
     differences: suspects.map((one) => `${differenceText(one)} (${one.why})`),
     ...(upgrade && { upgrade: { ...upgrade, notes, needed: [] } }),
   }

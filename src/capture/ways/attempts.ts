@@ -1,8 +1,10 @@
 import { shortHash } from '../../common/index.ts'
 import { riskOf } from '../../privacy/safety/index.ts'
 import type { Problem } from '../../resolve/index.ts'
-import type { ProgramCall } from './call.ts'
+import type { Command } from '../steps.ts'
+import { callIn, fetchesTool, type ProgramCall } from './call.ts'
 import { keyOf, type Way, wayBetween } from './difference.ts'
+import { habitAfter, refusedWordIn } from './habits.ts'
 
 /*
  * Follows the commands of one session. A way counts only if the other form alone made the difference: nothing was edited or
@@ -10,7 +12,7 @@ import { keyOf, type Way, wayBetween } from './difference.ts'
  */
 
 export interface WayAttempt<Failure> {
-  readonly call: ProgramCall
+  readonly ran: Command
   /** The message of the error, and what its occurrences share. */
   readonly message: string
   readonly error: string
@@ -20,6 +22,10 @@ export interface WayAttempt<Failure> {
 }
 
 interface Open<Failure> extends WayAttempt<Failure> {
+  /** Undefined if its line runs no tool, or several. */
+  readonly call: ProgramCall | undefined
+  /** The argument that the shell refused. */
+  readonly refused: string | undefined
   /** Something has changed since. */
   isStale: boolean
   /** Keys of the ways that ended this error before that. */
@@ -50,16 +56,23 @@ export class Attempts<Failure> {
   #open: Open<Failure>[] = []
 
   async failed(attempt: WayAttempt<Failure>, isEditedSince: IsEditedSince): Promise<void> {
+    const [call, refused] = [callIn(attempt.ran), refusedWordIn(attempt.ran.command, attempt.message)]
+    if (!call && !refused) return
     const others = this.#open.filter(({ error }) => error !== attempt.error)
-    this.#open = [...this.#open, { ...attempt, isStale: false, tried: new Set<string>() }].slice(-OPEN_MAX)
-    await this.#tried(others, attempt.call, isEditedSince)
+    this.#open = [...this.#open, { ...attempt, call, refused, isStale: false, tried: new Set<string>() }].slice(
+      -OPEN_MAX,
+    )
+    await this.#tried(others, attempt.ran, isEditedSince)
   }
 
-  /** Returns the ways that this call has proved, each with its latest failure. */
-  async passed(call: ProgramCall, isEditedSince: IsEditedSince): Promise<readonly (Way & WayAttempt<Failure>)[]> {
-    const found = await this.#tried(this.#open, call, isEditedSince)
+  /** Returns the ways that this command has proved, each with its latest failure. */
+  async passed(
+    ran: Command,
+    isEditedSince: IsEditedSince,
+  ): Promise<readonly (WayAttempt<Failure> & { readonly way: Way })[]> {
+    const found = await this.#tried(this.#open, ran, isEditedSince)
     this.#open = this.#open.filter((one) => !found.some(({ open }) => open === one))
-    return [...new Map(found.map(({ open, way }) => [keyOf(way), { ...open, ...way }])).values()]
+    return [...new Map(found.map(({ open, way }) => [keyOf(way), { ...open, way }])).values()]
   }
 
   /** Records a command line that may have repaired something. */
@@ -67,9 +80,15 @@ export class Attempts<Failure> {
     if (riskOf(line) !== 'none' && !PROBES.test(line)) for (const one of this.#open) one.isStale = true
   }
 
-  async #tried(failures: readonly Open<Failure>[], call: ProgramCall, isEditedSince: IsEditedSince) {
+  async #tried(failures: readonly Open<Failure>[], ran: Command, isEditedSince: IsEditedSince) {
+    const call = failures.length > 0 ? callIn(ran) : undefined
+    const wayFrom = ({ call: before, message, refused }: Open<Failure>): Way | undefined => {
+      if (refused) return habitAfter(refused, ran.command)
+      const way = before && call && wayBetween(before, call, message)
+      return way && (fetchesTool(before, ran.cwd) || !fetchesTool(call, ran.cwd)) ? way : undefined
+    }
     const ways = failures.flatMap((open) => {
-      const way = wayBetween(open.call, call, open.message)
+      const way = wayFrom(open)
       return way ? [{ open, way, isStale: open.isStale }] : []
     })
     for (const { isStale, open, way } of ways)

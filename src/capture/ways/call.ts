@@ -1,9 +1,11 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { basename } from 'node:path/posix'
 import { type Command as Simple, parse, type SyntaxNode } from 'unbash'
 import { anyOf } from '../../common/index.ts'
-import { relativePath } from '../../common/files/index.ts'
+import { listAncestors, relativePath } from '../../common/files/index.ts'
 import { withoutKeys } from '../../privacy/safety/index.ts'
-import { findRoot } from '../../repository/index.ts'
+import { findRoot, readProjectFile } from '../../repository/index.ts'
 import { isTrivial } from '../shell-line.ts'
 import { type Command, inAnyClone } from '../steps.ts'
 
@@ -20,6 +22,7 @@ export interface ProgramCall {
   readonly args: readonly string[]
 }
 
+const MANIFEST_BYTES_MAX = 1024 * 1024
 const OPTIONS = String.raw`(?: -\S+)*`
 /** Chooses one package of a workspace. */
 const PACKAGE = /(?<= )(?:--(?:filter|dir|prefix|cwd|workspace)|-[CF]|workspace)[ =](\S+)/
@@ -47,7 +50,7 @@ const PRESENTS =
   /^-(?:[qsvx]+\d?$|-$|-(?:no-)?(?:verbos|quiet|silent|report|format|colou?r|debug|trace|tb|log|progress|pretty|coverage))/
 
 /** Returns the commands of a line, without the filters of their output; undefined for loops and the like. */
-function commandsIn(node: SyntaxNode): readonly (Simple | undefined)[] {
+export function commandsIn(node: SyntaxNode): readonly (Simple | undefined)[] {
   if (node.type === 'Command') return [node]
   if (node.type === 'Statement') return commandsIn(node.command)
   if (node.type === 'Pipeline') return node.commands.slice(0, 1).flatMap(commandsIn)
@@ -108,3 +111,18 @@ export const placeOf = ({ folder = '', launcher }: ProgramCall): string =>
 /** Returns the name that all installations of a program share: `python` for `/usr/bin/python3.12`. */
 export const familyOf = (program: string): string =>
   program.replace(/^(?:[/~]\S*\/|\.\/)/, '').replace(/(?<=[a-z])-?\d[\d.]*$/, '')
+
+/** Launchers that download a tool if it is not installed. */
+const FETCHES = /^(?:npx|bunx|uvx|dlx)$/
+
+/** Returns whether a call may have downloaded its tool, because the project neither has nor names it. */
+export function fetchesTool({ launcher, tool }: ProgramCall, cwd: string): boolean {
+  if (!launcher.some((word) => FETCHES.test(word))) return false
+  const name = new RegExp(String.raw`(?<![\w-])${RegExp.escape(tool.replace(/(?<=.)@.*/, ''))}(?![\w-])`)
+  const isNamedIn = (folder: string): boolean =>
+    existsSync(join(folder, 'node_modules/.bin', tool)) ||
+    ['package.json', 'pyproject.toml'].some((file) =>
+      name.test(readProjectFile(join(folder, file), MANIFEST_BYTES_MAX)),
+    )
+  return !listAncestors(cwd, '.git').some(isNamedIn)
+}

@@ -11,6 +11,8 @@ export interface Way {
   readonly works: string
   /** It is about this machine's programs, and so holds in all its projects and on no other machine. */
   readonly isOfMachine: boolean
+  /** For a habit: the character that the shell reads itself, unless its argument is quoted. See `habits.ts`. */
+  readonly quotes?: string | undefined
 }
 
 /** Longest form. A longer one is a script, which an agent would not type again. */
@@ -19,7 +21,8 @@ export const FORM_CHARS_MAX = 100
 const SAME_TESTS = 0.6
 
 /** Errors that say that something was not found, which may be so only in this folder. */
-const MISSING = /not found|no such|missing|(?:cannot|could not|can't) (?:find|open)|\bno \w+ (?:\w+ )?found|ENOENT/i
+const MISSING =
+  /not found|no such|missing|(?:cannot|could not|can't) (?:find|open)|\bno \w+ (?:\w+ )?found|\bnone of\b|ENOENT/i
 /** Errors about a word of the command. */
 const REFUSED = /unknown|unrecognized|invalid|unexpected|no such|missing script|no rule|replaced|removed|not found/i
 /** Options and variables that do another job: they select, skip, accept or repair instead of checking. */
@@ -117,6 +120,8 @@ export function wayBetween(one: ProgramCall, other: ProgramCall, error: string):
     return program.replace(/^\.\//, '') === replacement.replace(/^\.\//, '')
       ? undefined
       : { fails: program, works: replacement, isOfMachine: true }
+  // It only leaves out what was refused.
+  if (isSameStart && settings.length === 0 && !isMoved) return undefined
   const folder = isMoved && failed.folder !== passed.folder ? passed.folder : undefined
   const withoutValue = (option: string): string => (refused.length > 0 ? nameOfOption(option) : option)
   const works = [
@@ -155,6 +160,12 @@ export function hasFailingForm({ fails, isOfMachine, works }: Way, call: Program
   return !fits(working, call) || !fits(failing, working)
 }
 
+export function hasWorkingForm({ isOfMachine, works }: Way, call: ProgramCall): boolean {
+  if (isOfMachine) return `${[...wordsOf(call), ...call.args].join(' ')} `.startsWith(`${works} `)
+  const working = callOf(works)
+  return working !== undefined && fits(working, call)
+}
+
 /** Returns whether the error of a call says that the working form of a way is gone. */
 export function isGone({ works }: Way, call: ProgramCall, error: string): boolean {
   const working = callOf(works)
@@ -163,7 +174,8 @@ export function isGone({ works }: Way, call: ProgramCall, error: string): boolea
 }
 
 /** Returns the key of a way. Two ways between the same two tools are one, whatever options came with them. */
-export function keyOf({ fails, isOfMachine, works }: Way): string {
+export function keyOf({ fails, isOfMachine, quotes, works }: Way): string {
+  if (quotes) return `quotes ${quotes}`
   const [failing, working] = [callOf(fails), callOf(works)]
   if (isOfMachine || !failing || !working) return `${fails}\n${works}`
   const [old, now] = [failing, working].map((call) => wordsOf(call).map(nameOf).join(' '))

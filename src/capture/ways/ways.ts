@@ -28,7 +28,8 @@ import type { CaptureBoundary, CommandRun } from '../capture.ts'
 import type { Command } from '../steps.ts'
 import { Attempts, errorIn, type WayAttempt } from './attempts.ts'
 import { callIn, type ProgramCall } from './call.ts'
-import { FORM_CHARS_MAX, hasFailingForm, isGone, keyOf, type Way } from './difference.ts'
+import { FORM_CHARS_MAX, hasFailingForm, hasWorkingForm, isGone, keyOf, type Way } from './difference.ts'
+import { formOfHabit } from './habits.ts'
 import { AGREED_TAG, fixOfWay, wayIn } from './item.ts'
 import type { WayResults } from './results.ts'
 
@@ -63,6 +64,8 @@ interface FailedForm {
   readonly isScratch: boolean
 }
 
+type Proved = WayAttempt<FailedForm> & { readonly way: Way }
+
 interface Known extends Way {
   readonly item: ItemId
   readonly isAgreed: boolean
@@ -74,6 +77,7 @@ interface Known extends Way {
 export interface WayAdvice {
   readonly item: ItemId
   readonly text: string
+  readonly way?: Way
   /** The way has ended this very error before. */
   readonly isSameError?: boolean
 }
@@ -90,19 +94,17 @@ export class Ways {
   }
 
   /** Returns the agreed ways of a project and of this machine whose failing form mostly fails here. */
-  async briefing(cwd: string): Promise<{ readonly text: string; readonly items: readonly ItemId[] } | undefined> {
+  async briefing(cwd: string): Promise<readonly WayAdvice[]> {
     const root = rootOf(cwd)
     const ways = (await this.#waysOf(root)).filter((way) => this.#isUsual(root, way))
     const byForm = Map.groupBy(ways, (way) => keyOf(way).split('\n')[0])
-    const best = [...byForm.values()].flatMap((all) => all.slice(0, 1)).slice(0, BRIEFING_MAX)
-    const text = joinLines('mcp-swarm, from earlier sessions:', ...best.map((way) => `- ${textOf(way)}`))
-    return best.length === 0 ? undefined : { text, items: best.map(({ item }) => item) }
+    return [...byForm.values()].flatMap((all) => adviceOf(all.slice(0, 1)) ?? []).slice(0, BRIEFING_MAX)
   }
 
   /** Returns the agreed way for a command whose form has not passed here lately. */
   async before(ran: CommandRun): Promise<WayAdvice | undefined> {
     const root = rootOf(ran.cwd)
-    return adviceOf((await this.#waysFor(root, callIn(ran))).filter((way) => this.#isUsual(root, way, 0)))
+    return adviceOf((await this.#waysFor(root, ran)).filter((way) => this.#isUsual(root, way, 0)))
   }
 
   /** Returns the way that has ended such a failure before. `known`: the fixes that are known for its error. */
@@ -115,7 +117,7 @@ export class Ways {
     const { results } = this.#parts
     const [root, call, read] = [rootOf(ran.cwd), callIn(ran), errorIn(printed, problem)]
     if (!call || !read) return undefined
-    const ways = (await this.#waysFor(root, call)).filter((way) => !isGone(way, call, read.message))
+    const ways = (await this.#waysFor(root, ran)).filter((way) => !way.quotes && !isGone(way, call, read.message))
     const seen = ways.filter((way) => results.of(root, way).errors.includes(read.error))
     const same = adviceOf([...seen, ...statedIn(known, call)].filter((way) => !results.of(root, way).isGone))
     return same ? { ...same, isSameError: true } : adviceOf(ways.filter((way) => this.#isUsual(root, way)))
@@ -125,18 +127,18 @@ export class Ways {
   async failed(ran: CommandRun, printed: string, problem: Problem): Promise<void> {
     const { clock, results } = this.#parts
     const [root, call, read] = [rootOf(ran.cwd), callIn(ran), errorIn(printed, problem)]
-    if (!call || !read || ran.isLate) return
+    if (!read || ran.isLate) return
     // Copied, because a slice of a string keeps the whole log in memory.
     const { error, message, output } = structuredClone({
       ...read,
       output: shortenedOutput(printed, problem, OUTPUT_CHARS),
     })
-    const failure = { ran, output, isScratch: isScratch(ran, call) }
-    const attempt = { call, message, error, failure, at: ran.endedAt ?? clock.now() }
+    const failure = { ran, output, isScratch: call !== undefined && isScratch(ran, call) }
+    const attempt = { ran, message, error, failure, at: ran.endedAt ?? clock.now() }
     await this.#attemptsOf(ran).failed(attempt, isEditedBefore(ran))
-    for (const way of await this.#waysOf(root)) if (isGone(way, call, message)) this.#drop(root, way)
+    for (const way of await this.#waysOf(root)) if (call && isGone(way, call, message)) this.#drop(root, way)
     if (ran.mode !== 'off')
-      for (const way of await this.#waysFor(root, call)) results.add(root, way, { hasPassed: false })
+      for (const way of await this.#waysFor(root, ran)) results.add(root, way, { hasPassed: false })
   }
 
   /** Records a command whose result is unclear. */
@@ -146,24 +148,20 @@ export class Ways {
 
   /** Records a success, and returns the ways that it has shown for the first time. */
   async passed(ran: CommandRun): Promise<readonly WayAdvice[]> {
-    const [root, call] = [rootOf(ran.cwd), callIn(ran)]
-    const proved = call && !ran.isLate && this.#attemptsOf(ran).passed(call, isEditedBefore(ran))
+    const root = rootOf(ran.cwd)
+    const proved = !ran.isLate && this.#attemptsOf(ran).passed(ran, isEditedBefore(ran))
     this.stepped(ran)
     if (ran.mode !== undefined) return []
-    for (const way of await this.#waysFor(root, call)) this.#parts.results.add(root, way, { hasPassed: true })
+    for (const way of await this.#waysFor(root, ran)) this.#parts.results.add(root, way, { hasPassed: true })
     const saved: WayAdvice[] = []
     for (const found of (await proved) || []) if (isProof(found, ran)) saved.push(...(await this.#keep(root, found)))
     return saved
   }
 
   /** Counts a session for a known way, or saves a new one. */
-  async #keep(
-    root: string,
-    { error, fails, failure, isOfMachine, works }: Way & WayAttempt<FailedForm>,
-  ): Promise<readonly WayAdvice[]> {
+  async #keep(root: string, { error, failure, way }: Proved): Promise<readonly WayAdvice[]> {
     const { boundary, foldersOf, results } = this.#parts
     const { output, ran } = failure
-    const way = { fails, works, isOfMachine }
     const folders = await foldersOf({ ...ran, output })
     if (!folders) return []
     const place = { folders, isKept: ran.isKept }
@@ -184,7 +182,12 @@ export class Ways {
       await boundary.report({ of: item, result: 'worked', verified: true, agent: ran.agent }, place)
     this.#known.clear()
     return saved
-      ? [{ item, text: `mcp-swarm kept that ${textOf(way)} Undo: mcp-swarm knowledge delete ${item}` }]
+      ? [
+          {
+            item,
+            text: `mcp-swarm kept${way.quotes ? ':' : ' that'} ${textOf(way)} Undo: mcp-swarm knowledge delete ${item}`,
+          },
+        ]
       : []
   }
 
@@ -199,8 +202,8 @@ export class Ways {
     return way.isAgreed && results.filter(Boolean).length <= passesMax * Math.max(0, results.length - 1)
   }
 
-  async #waysFor(root: string, call: ProgramCall | undefined): Promise<readonly Known[]> {
-    return call ? (await this.#waysOf(root)).filter((way) => hasFailingForm(way, call)) : []
+  async #waysFor(root: string, ran: Command): Promise<readonly Known[]> {
+    return (await this.#waysOf(root)).filter((way) => formIn(way, ran) === 'fails')
   }
 
   /** Returns the ways of a project and of this machine, the best supported first. */
@@ -264,7 +267,7 @@ const isEditedBefore =
   }
 
 /** An agent's sandbox may have made the difference, and only a way of the machine outlasts a scratch script. */
-const isProof = ({ failure, isOfMachine }: Way & WayAttempt<FailedForm>, passed: CommandRun): boolean =>
+const isProof = ({ failure, way: { isOfMachine } }: Proved, passed: CommandRun): boolean =>
   passed.isUnsandboxed === failure.ran.isUnsandboxed && (isOfMachine || !failure.isScratch)
 
 /** Returns whether a call runs a script that its session has written. No later session has it. */
@@ -288,7 +291,20 @@ function knownIn(view: ItemView, own?: Way): readonly (Known & { readonly author
 const isWhole = ({ fails, works }: Way): boolean =>
   [fails, works].every((form) => form.length <= FORM_CHARS_MAX && !/[\n`<]/.test(form))
 
-const textOf = ({ fails, works }: Way): string => `\`${works}\` worked here where \`${fails}\` failed.`
+export const briefingOf = (ways: readonly WayAdvice[]): string | undefined =>
+  ways.length > 0 ? joinLines('mcp-swarm, from earlier sessions:', ...ways.map(({ text }) => `- ${text}`)) : undefined
+
+/** Returns which form of a way a command has, if any. */
+export function formIn(way: Way, ran: Command): 'fails' | 'works' | undefined {
+  if (way.quotes) return formOfHabit(way.quotes, ran.command)
+  const call = callIn(ran)
+  return call && (hasFailingForm(way, call) ? 'fails' : hasWorkingForm(way, call) ? 'works' : undefined)
+}
+
+const textOf = ({ fails, quotes, works }: Way): string =>
+  quotes
+    ? `Quote arguments that have \`${quotes}\`: the shell here refuses them otherwise.`
+    : `\`${works}\` worked here where \`${fails}\` failed.`
 
 /** Returns the ways among known fixes that are about a call. */
 const statedIn = (known: readonly Fix[], call: ProgramCall): readonly (Way & Pick<Known, 'item'>)[] =>
@@ -307,5 +323,11 @@ export function adviceAmong(ran: Command, known: readonly Fix[]): WayAdvice | un
 /** A way of the project says more than one of the machine. */
 function adviceOf(ways: readonly (Way & Pick<Known, 'item'>)[]): WayAdvice | undefined {
   const way = ways.find(({ isOfMachine }) => !isOfMachine) ?? ways[0]
-  return way && { item: way.item, text: textOf(way) }
+  return (
+    way && {
+      item: way.item,
+      text: textOf(way),
+      way: { fails: way.fails, works: way.works, isOfMachine: way.isOfMachine, quotes: way.quotes },
+    }
+  )
 }

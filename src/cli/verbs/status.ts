@@ -5,6 +5,8 @@ import {
   asSwarmError,
   CLOCK_SKEW_MS_MAX,
   firstChars,
+  joinLines,
+  joinParagraphs,
   LOST_KEY,
   membershipWarning,
   type Warning,
@@ -334,7 +336,28 @@ export async function report({ days = WEEK_DAYS, ...flags }: Flags<'report'>): P
       `without a known fix: ${counted(open.length, 'error')}, ${duration(open.reduce((sum, one) => sum + one.lost_s, 0))} lost`,
     thanks && paint('green', thanks),
   ].filter(Boolean)
-  return show(flags, reply, () => text.join('\n'), missingText(missing))
+  return show(flags, reply, () => joinParagraphs(text.join('\n'), ...agentsText(reply)), missingText(missing))
+}
+
+/** Says what this machine's agents were told, and what keeps stopping them. */
+function agentsText({
+  obstacles = [],
+  quiet = [],
+  texts = [],
+}: Reply<'GET /v1/report'>): readonly (string | false)[] {
+  const sent = texts.map((one) => [one.kind, ...[one.sent, one.followed, one.succeeded].map((n) => String(n ?? '-'))])
+  const met = obstacles.map(({ failures, lost_s: lost, message, sessions }) => [
+    ...[sessions, failures].map(String),
+    duration(lost),
+    firstChars(plain(message), MESSAGE_CHARS),
+  ])
+  const silent = quiet.map(({ item, title = '' }) => `  ${plain(title)}${item ? `  ${item}` : ''}`)
+  return [
+    sent.length > 0 && columns(['TOLD TO AGENTS', 'SENT', 'FOLLOWED', 'WITH SUCCESS'], sent),
+    silent.length > 0 &&
+      joinLines('no longer sent, because three sessions did not follow it with success:', ...silent),
+    met.length > 0 && columns(['SESSIONS', 'FAILURES', 'LOST', 'OBSTACLE WITHOUT A FIX'], met),
+  ]
 }
 
 const timesText = ({ count, median_s: median }: Reply<'GET /v1/report'>['repairs']['without']): string =>

@@ -159,10 +159,22 @@ export function withStepIds(steps: readonly unknown[]): readonly unknown[] {
 }
 
 /**
- * Returns the error's message, prefixed with its type if the message is little more than a name: `KeyError: 'name'`.
+ * Returns the error's message as a title. It gets its type if it is little more than a name, `KeyError: 'name'`, and
+ * the next line if it only introduces that.
  */
-const headline = ({ message = '', type }: NonNullable<Item['error']>): string =>
-  type !== undefined && SINGLE_WORD.test(message) ? [type, message].filter((part) => part !== '').join(': ') : message
+function headline({ message = '', sample = '', type }: NonNullable<Item['error']>): string {
+  const isIntroduction = /^[^\n]*:$/.test(message) && sample.includes(message)
+  const next = isIntroduction
+    ? sample
+        .slice(sample.indexOf(message) + message.length)
+        .trimStart()
+        .split('\n', 1)
+    : []
+  const whole = [message, ...next].join(' ').trim()
+  return type !== undefined && SINGLE_WORD.test(whole)
+    ? [type, whole].filter((part) => part !== '').join(': ')
+    : whole
+}
 const SINGLE_WORD = /^\W*(?:\w(?:[.-]*\w)*\W*)?$/
 
 /** titleOf returns the first non-empty line of the input. */

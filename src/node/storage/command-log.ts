@@ -94,8 +94,13 @@ export class CommandLog {
     return this.#select(`${filter} ORDER BY seq DESC LIMIT ${PASSED_MAX}`, clone, result ?? null)
   }
 
+  /** Returns the commands of agents since a time, in their order. */
+  ofSessions(since: number): readonly LoggedCommand[] {
+    return this.#select('at >= ? AND session IS NOT NULL ORDER BY seq', since)
+  }
+
   /** In these records, `environment` is still a hash. */
-  #select(rest: string, ...values: (string | null)[]): readonly LoggedCommand[] {
+  #select(rest: string, ...values: (number | string | null)[]): readonly LoggedCommand[] {
     const fieldsOf = (row: Columns) =>
       Object.entries(row).flatMap(([name, value]) =>
         value === null ? [] : [[name, name === 'errors' || name === 'run' ? JSON.parse(String(value)) : value]],

@@ -7,5 +7,5 @@ export { openPreparedSearch, prepareSearch, type PreparedSearch } from './prepar
 export { openRequestStore } from './requests-db.ts'
 export { openRaftStore } from './raft-store.ts'
 export { countSharedSince, storedTexts } from './stored-texts.ts'
-export { CommandLog, type CommandResult, type LoggedError } from './command-log.ts'
+export { CommandLog, type CommandResult, type LoggedCommand, type LoggedError } from './command-log.ts'
 export { LocalDb, type Table } from './local-db.ts'

@@ -23,6 +23,7 @@ const TABLES = {
   environments: { daysMax: 90, rowsMax: 400 },
   captures: { daysMax: 90, rowsMax: 2_000, hasText: true },
   ways: { daysMax: 365, rowsMax: 2_000, hasText: true },
+  texts: { daysMax: 90, rowsMax: 5_000, hasText: true },
   upgrades: { daysMax: 365, rowsMax: 1_000 },
   errors: { daysMax: 15, rowsMax: 20_000, hasText: true },
   traffic: { daysMax: 1, rowsMax: 20_000 },
@@ -56,7 +57,7 @@ const LAYOUT: Layout = {
      );
      CREATE INDEX commands_by_key ON commands (key, result) WHERE key IS NOT NULL;
      CREATE INDEX commands_by_clone ON commands (clone) WHERE clone IS NOT NULL;
-     ${createTables('environments captures ways upgrades errors traffic receipts state memory_waits memory_projects')}`,
+     ${createTables('environments captures ways texts upgrades errors traffic receipts state memory_waits memory_projects')}`,
   ],
 }
 

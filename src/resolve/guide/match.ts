@@ -261,3 +261,7 @@ function otherSubject(goal: ReadGoal, { all, head, names }: GuideWords): readonl
 /** Returns whether a guide differs from a goal only in words that it lacks, and not in its task or technology. */
 export const lacksOnlyWords = ({ differs }: Pick<Match, 'differs'>): boolean =>
   differs.every((one) => /^it (?:says nothing about|only mentions) /.test(one))
+
+/** Returns whether a title names a technology that excludes one of a question or of its project. */
+export const isForOtherStack = (title: string, goal: ReadGoal): boolean =>
+  rivalsBetween(keysOfGoal(goal).asked, keysIn([title])).size > 0

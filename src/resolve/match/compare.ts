@@ -1,5 +1,6 @@
 import { lazily } from '../../common/index.ts'
 import type { Level } from '../fingerprint.ts'
+import { hasTyped } from '../plain.ts'
 import type { Meta, Sample, Variant } from '../search/meta.ts'
 import type { Candidate } from '../search/search.ts'
 import type { Detail } from '../understand.ts'
@@ -7,7 +8,7 @@ import { type Features, featuresOf, type MatchStanding } from './features.ts'
 import { sectionFinder } from './sections.ts'
 import { type AskedSide, isFromElsewhere, questionOf, type StoredSide, unpacked, withAskedValues } from './sides.ts'
 import { type Veto, vetoOf } from './vetoes.ts'
-import { differ, idf, isDistinctive, similarity, templateWords, weightOf } from './words.ts'
+import { differ, idf, isDistinctive, isTelling, similarity, templateWords, weightOf } from './words.ts'
 
 /* Compares a question with its candidates. */
 
@@ -31,6 +32,8 @@ export interface ErrorComparison {
   /** Why the item is a possible match at most. */
   readonly veto: Veto | undefined
   readonly features: Features
+  /** They share more than the words that every error has. */
+  readonly isRelated: boolean
 }
 
 /** In a small index, the best candidate is nearly always far ahead. */
@@ -112,7 +115,7 @@ function comparison(question: AskedSide, candidate: Candidate, standing: MatchSt
   const isRepeat = meta.sample
     ? repeats(question, meta.sample, features) && !isFromElsewhere(question, meta.sample)
     : levels.has('exact')
-  const veto = vetoOf(question, meta, features, hasHelped)
+  const veto = vetoOf(question, item, features, hasHelped)
   return {
     candidate,
     kind: detail.typed.length > 0 ? 'typed' : meta.sample ? 'sample' : 'page',
@@ -124,5 +127,9 @@ function comparison(question: AskedSide, candidate: Candidate, standing: MatchSt
     isRepeat,
     veto,
     features,
+    isRelated:
+      hits.length + features.template + features.code + features.cause + (candidate.meaning ?? 0) > 0 ||
+      detail.telling.values().some((word) => item.words.has(word)) ||
+      detail.typed.some((one) => isTelling(one.word, true) && hasTyped(one, item.words, candidate.spellings)),
   }
 }

@@ -63,8 +63,8 @@ export const judged = (
 ): readonly Judged[] => judge(compared(detail, candidates, isTrusted, query.projects), WEIGHTS)
 
 /** Returns whether a match is strong enough to be shown. The frames and totals of all errors of a tool have the same words. */
-export const isShown = ({ confidence, features }: Judged, { detail }: Problem): boolean =>
-  detail.lacksError ? features.template === 1 : confidence >= SIMILAR_MIN
+export const isShown = ({ confidence, features, isRelated }: Judged, { detail }: Problem): boolean =>
+  detail.lacksError ? features.template === 1 : isRelated && confidence >= SIMILAR_MIN
 
 const MATCHES_MAX = 20
 

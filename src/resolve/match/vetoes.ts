@@ -1,9 +1,9 @@
 import { isOneLine } from '../plain.ts'
-import type { Conditions, Meta, Sample } from '../search/meta.ts'
+import type { Conditions, Sample } from '../search/meta.ts'
 import { sparseKeyIn } from './checksums.ts'
 import type { Features } from './features.ts'
-import { type AskedSide, isFromElsewhere, isShapeOf } from './sides.ts'
-import { differ, hasWord } from './words.ts'
+import { type AskedSide, isFromElsewhere, isShapeOf, type StoredSide } from './sides.ts'
+import { differ, hasWord, shareIn } from './words.ts'
 
 /** A reason why an item is not known, however well it scores. Another system is judged later, by `fit.ts`. */
 export type Veto =
@@ -18,7 +18,13 @@ const RARE_WORD = 0.6
 const SAME_OUTPUT_MAX = 0.1
 const OTHER_DETAILS_MIN = 0.5
 
-export function vetoOf(question: AskedSide, meta: Meta, features: Features, hasHelped: boolean): Veto | undefined {
+export function vetoOf(
+  question: AskedSide,
+  item: StoredSide,
+  features: Features,
+  hasHelped: boolean,
+): Veto | undefined {
+  const { meta } = item
   const { detail, hash, text } = question
   const { bound = [], builtIn } = meta.sample ?? {}
   if (meta.failed?.includes(hash)) return { is: 'failed' }
@@ -27,8 +33,15 @@ export function vetoOf(question: AskedSide, meta: Meta, features: Features, hasH
   if (value !== undefined) return { is: 'value', value }
   if (builtIn?.general) return { is: 'general' }
   if (features.otherTest && detail.isGeneric) return { is: 'test' }
+  if (!builtIn && hasEarlierError(question, item)) return { is: 'details' }
   return hasHelped && !detail.isGeneric ? undefined : otherProblem(question, meta.sample, features)
 }
+
+/** Returns whether the text has an error before the asked one that the item's lacks. A shape has only its own line. */
+const hasEarlierError = ({ detail }: AskedSide, { around, meta, words }: StoredSide): boolean =>
+  meta.sample !== undefined &&
+  (around.length > 0 || detail.isGeneric) &&
+  detail.earlier.some((error) => shareIn(error, words) < WORDED_MIN)
 
 /** Returns what shows that an item is for another problem. A report that it helped overrules this. */
 function otherProblem(question: AskedSide, sample: Sample | undefined, features: Features): Veto | undefined {

@@ -66,6 +66,13 @@ const RARE_WEIGHT = idf(RARE_TEXTS)
 
 export const isRare = (word: number): boolean => !WEIGHTS.has(word)
 
+/** Words that say only that something has failed, also as the name of a type. */
+const OF_ANY_ERROR = /^(?:err|\w*(?:errors?|exception)|(?:err)?assert\w*|fail\w*|fatal|problem|issue)$/
+
+/** Returns whether a word can tell one problem from another. A person types few, so there a frequent one counts too. */
+export const isTelling = (word: string, isTyped = false): boolean =>
+  !OF_ANY_ERROR.test(word) && weightOf([hashOf(word)]) > idf(isTyped ? 150 : 64)
+
 /** Sums the weights of words. */
 export function weightOf(words: readonly number[]): number {
   let sum = 0

@@ -80,7 +80,7 @@ export const boxes: readonly ToolRules[] = [
         only: [
           {
             pattern: new RegExp(
-              String.raw`${NPM} gyp ERR! (?:stack Error: )?(?<message>(?:Could not find any|You need to install|\x60?\w+\x60? not found|ENOENT|EACCES).{3,400})$`,
+              String.raw`${NPM} gyp ERR! (?:stack \w{0,40}Error: (?!.*failed with exit code)|(?=Could not find any|You need to install))(?<message>.{3,400})$`,
             ),
           },
         ],

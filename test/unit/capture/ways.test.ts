@@ -10,6 +10,7 @@ import { NO_FAULTS, simulate } from '../../../src/swarm/simulation/index.ts'
 import { asker } from '../../support/real-gateway.ts'
 import { scratch } from '../../support/storage.ts'
 import { localTable } from '../../support/local.ts'
+import { briefingOf } from '../../../src/capture/ways/ways.ts'
 
 const ERROR = 'django.core.exceptions.ImproperlyConfigured: settings are not configured'
 const WAY = '`tests/runtests --settings=test_sqlite` worked here where `pytest` failed.'
@@ -64,7 +65,7 @@ function team(t: TestContext) {
         return pass(`tests/runtests --settings=test_sqlite ${session}`, session)
       }
       // Another instance has nothing cached, as after a restart.
-      const briefing = async () => (world.run(100), (await open().briefing(cwd))?.text)
+      const briefing = async () => (world.run(100), briefingOf(await open().briefing(cwd)))
       const before = async (command: string) => (world.run(100), (await open().before(ran(command)))?.text)
       return { before, briefing, cwd, fail, find, pass }
     }
@@ -146,4 +147,35 @@ test('a name that the repository lacks does not travel in a form', async (t) => 
   const shared = JSON.stringify(await ben.ask('list', { limit: 9 }))
   assert.match(shared, /PYTHONUTF8=1 python/)
   assert.doesNotMatch(shared, /globex/)
+})
+
+test('a tool that was downloaded is no way, unless the project names it', async (t) => {
+  const { cwd, fail, pass } = team(t).ana.clone('lib')
+  const waysFor = async (tool: string): Promise<number> => {
+    await fail(`pnpm exec ${tool} src`, tool, `Error: Command "${tool}" not found`)
+    return (await pass(`npx ${tool} src`, tool)).length
+  }
+  writeFileSync(join(cwd, 'package.json'), '{"devDependencies":{"eslint":"9"}}')
+  utimesSync(join(cwd, 'package.json'), 1, 1)
+  assert.deepEqual([await waysFor('biome'), await waysFor('eslint')], [0, 1])
+})
+
+test('an argument that two sessions had to quote becomes a way, for any program', async (t) => {
+  const { before, briefing, fail, pass } = team(t).ana.clone('lib')
+  for (const [session, program] of [
+    ['one', 'git add'],
+    ['two', 'git diff'],
+  ]) {
+    assert.equal(await briefing(), undefined)
+    await fail(
+      `${program} app/[${session}]/page.tsx`,
+      session,
+      `(eval):1: no matches found: app/[${session}]/page.tsx`,
+    )
+    await pass(`${program} 'app/[${session}]/page.tsx'`, session)
+  }
+  assert.match((await briefing()) ?? '', /Quote arguments that have `\[`/)
+  assert.match((await before('eslint app/[id]/page.tsx')) ?? '', /Quote/)
+  for (const line of ['eslint "app/[id]/page.tsx"', 'eslint app', 'git commit -m "fix [id]"'])
+    assert.equal(await before(line), undefined, line)
 })

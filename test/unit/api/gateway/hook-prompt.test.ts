@@ -50,15 +50,15 @@ test('a long precedent loses its last files, and a weak one is not shown', () =>
     times: 3,
     likely: true,
   }))
-  const text = hintForPrompt({ precedent: { ...PRECEDENT, files } })?.text ?? ''
+  const text = hintForPrompt({ precedent: { ...PRECEDENT, files } }, '')?.text ?? ''
   assert.match(text, /part0.*part1/s)
   assert.ok(tokenBound(text) <= 150)
-  assert.equal(hintForPrompt({ precedent: { ...PRECEDENT, strong: false } }), undefined)
+  assert.equal(hintForPrompt({ precedent: { ...PRECEDENT, strong: false } }, ''), undefined)
 })
 
 test('a page is quoted only if it fits the task and the budget, and deletes nothing', () => {
   const page = { title: 'CONTRIBUTING.md, "Database"', passage: 'Run `make migrate`.', fits: true }
-  const textOf = (more: object): string | undefined => hintForPrompt({ page: { ...page, ...more } })?.text
+  const textOf = (more: object): string | undefined => hintForPrompt({ page: { ...page, ...more } }, '')?.text
   assert.match(textOf({}) ?? '', /CONTRIBUTING.*make migrate/s)
   assert.equal(textOf({ fits: false }), undefined)
   for (const more of [{ destructive: ['make migrate'] }, { passage: page.passage.repeat(40) }, { id: 'k_1' }])
@@ -100,4 +100,15 @@ test('a late precedent is dropped after some commands, and at the next prompt', 
   const idle = await beforeIndex(t)
   await idle.finishIndex()
   assert.equal(await idle.prompt('thanks'), '{}')
+})
+
+test('a precedent is sent only for a habit, and without the files that the prompt names', () => {
+  const files = [
+    { path: 'src/routes.ts', times: 3, likely: true },
+    { path: 'src/once.ts', times: 1, likely: true },
+  ]
+  const textFor = (times: number, prompt = ''): string | undefined =>
+    hintForPrompt({ precedent: { ...PRECEDENT, files, times } }, prompt)?.text
+  assert.deepEqual(textFor(3)?.match(/src\/\w+/g), ['src/routes'])
+  assert.deepEqual([textFor(2), textFor(3, 'add it to routes.ts')], [undefined, undefined])
 })

@@ -26,6 +26,7 @@ const ANSWER = {
       suspicious: [],
       destructive: [],
       differs: [],
+      evidence: { text: null },
     },
   ],
   problem: { tool: null, message: ERROR },
@@ -414,7 +415,7 @@ test('a command runs in the folder that its arguments name', async (t) => {
 })
 
 test('a session whose start comes twice gets one briefing, and another after a compaction', async (t) => {
-  const ways = { briefing: async () => ({ text: 'Learned', items: [] }) }
+  const ways = { briefing: async () => [{ text: 'Learned', item: 'k_1' as never }] }
   const { app } = gatewayBench({ kind: 'socket', behind: { ways } }).app
   t.after(() => app.close())
   const said: boolean[] = []
@@ -431,7 +432,7 @@ test('a session whose start comes twice gets one briefing, and another after a c
 test('a way is said once, and after a briefing only for its own error', async (t) => {
   const way = { item: 'k_aaaaaaaaaaaaaaaa' as never, text: 'the way' }
   const ways = {
-    briefing: async (cwd: string) => (cwd === '/known' ? { text: 'Learned', items: [way.item] } : undefined),
+    briefing: async (cwd: string) => (cwd === '/known' ? [{ ...way, text: 'Learned' }] : []),
     before: async () => way,
     after: async (_ran: unknown, output: string) => ({ ...way, isSameError: output.includes('same') }),
   }
@@ -454,7 +455,7 @@ test('a way is said once, and after a briefing only for its own error', async (t
 })
 
 test('a session that began before the node gets its briefing once, after a command', async (t) => {
-  const ways = { briefing: async () => ({ text: 'Learned', items: [] }) }
+  const ways = { briefing: async () => [{ text: 'Learned', item: 'k_1' as never }] }
   const { app } = gatewayBench({ kind: 'socket', behind: { ways } }).app
   t.after(() => app.close())
   const briefed = async (session: string, names: readonly string[]): Promise<readonly boolean[]> => {
@@ -566,7 +567,7 @@ test('only as much of a saved output is read as can be answered before the hook 
 
 test('a resumed session gets the briefing only if that has changed', async (t) => {
   let briefing = ''
-  const ways = { briefing: async () => ({ text: briefing, items: [] }) }
+  const ways = { briefing: async () => [{ text: briefing, item: briefing as never }] }
   const { app } = gatewayBench({ kind: 'socket', behind: { ways } }).app
   t.after(() => app.close())
   const said: boolean[] = []
@@ -679,4 +680,15 @@ test('commands of one Cline call that fail in the same way get the fix once, and
   })
   assert.equal(body.match(/npm install left-pad/g)?.length, 1, body)
   assert.doesNotMatch(body, /same failure/)
+})
+
+test('a built-in fix is sent only if the team has confirmed it', async (t) => {
+  assert.equal(await saidFor(t, { starter: true }), '{}')
+  assert.match(await saidFor(t, { starter: true, evidence: { text: 'worked', worked: 1 } }), /npm install left-pad/)
+})
+
+test('a short patch comes with its fix', async (t) => {
+  const patch = '--- a/a.js\n+++ b/a.js\n@@ -1 +1 @@\n-sum()\n+legacy.sum()\n'
+  const said = await saidFor(t, { solution: { action: 'Change a.js:1.', patch }, from: { node: 'ana', at: 0 } })
+  assert.match(said, /a\.js:\\n-sum\(\)\\n\+legacy\.sum\(\)/)
 })

@@ -1,0 +1,208 @@
+import type { Answer } from '../../answer/schemas/index.ts'
+import { type Clock, firstChars, shortHash } from '../../common/index.ts'
+import { relativePath } from '../../common/files/index.ts'
+import type { CommandLog, CommandResult, LoggedError } from '../../node/storage/index.ts'
+import { withoutKeys } from '../../privacy/safety/index.ts'
+import { findMainFolder, findProject, findRoot, readEditState, readHead } from '../../repository/index.ts'
+import { failedTestOf, isRecognised, type Problem } from '../../resolve/index.ts'
+import {
+  briefly,
+  type Capture,
+  type Captured,
+  type Captures,
+  type CommandRun,
+  isTrivial,
+  isUpToDate,
+  mentionsFailure,
+  type WayAdvice,
+  type Ways,
+} from '../index.ts'
+import type { Comparison } from '../comparison/index.ts'
+import { type CommandPlace, tagsOf } from '../runs/index.ts'
+import { type Obstacle, obstaclesIn } from './obstacles.ts'
+import type { SentTexts } from './sent-texts.ts'
+
+/** Length of a command in the log. */
+const COMMAND_CHARS = 400
+
+interface RecorderParts {
+  readonly log: CommandLog
+  readonly capture: Pick<Capture, 'editing' | 'failed' | 'missed' | 'passed' | 'repeats' | 'starting' | 'stepped'>
+  readonly ways: Pick<Ways, 'failed' | 'passed' | 'stepped'>
+  readonly comparison: Pick<Comparison, 'record' | 'upgradeBefore'>
+  readonly texts: Pick<SentTexts, 'ran'>
+  readonly captures: Pick<Captures, 'fixedErrors'>
+  readonly clock: Clock
+  /** Returns false if the user has turned off recording for a folder that the command involves. */
+  readonly isRecorded: (ran: CommandRun & { readonly output: string }) => Promise<boolean>
+  readonly warn: (error: unknown) => void
+}
+
+/** The end of a command, as an entrance has read it. */
+export interface EndedCommand {
+  readonly ran: CommandRun
+  readonly result: CommandResult
+  readonly output: string
+  /** The rest of its line hides its exit code, so it has not passed if its last error is there again. */
+  readonly isFiltered?: boolean
+  /** Its environment, if the entrance knows it. */
+  readonly place?: Promise<CommandPlace | undefined>
+  /** For a failure with an output: its errors, and what is known about them. */
+  readonly failure?: Promise<{ readonly problem: Problem; readonly answer: Answer }> | undefined
+}
+
+export interface Recording {
+  /** Resolves when the readers of the log have the command. */
+  readonly result: Promise<CommandResult>
+  /** What its success has taught. */
+  readonly captured: Promise<Captured | undefined>
+  readonly ways: Promise<readonly WayAdvice[]>
+  /** Resolves when the next command may change the project's files. */
+  readonly done: Promise<unknown>
+}
+
+/** The work that goes on after a command has had its turn. */
+type Readers = Partial<Pick<Recording, 'captured' | 'done' | 'ways'>> & { readonly result: CommandResult }
+
+/** Appends commands to the log, and passes them to its readers in the order in which they ran. */
+export class Recorder {
+  readonly #parts: RecorderParts
+  /** For each checkout with work: the end of its last turn, and of all its reading. */
+  readonly #turns = new Map<string, Promise<unknown>>()
+  readonly #open = new Set<{ readonly root: string; readonly done: Promise<unknown> }>()
+
+  constructor(parts: RecorderParts) {
+    this.#parts = parts
+  }
+
+  /** Resolves when the edits before a command are listed. */
+  async starting(ran: CommandRun): Promise<void> {
+    const now = { ...ran, startedAt: this.#parts.clock.now() }
+    const { listed } = await this.#inTurn(ran.cwd, () => ({ listed: this.#parts.capture.starting(now) }))
+    await listed.catch(this.#parts.warn)
+  }
+
+  /** Records a file that an agent's edit tool wrote. */
+  editing(cwd: string, file: string): void {
+    this.#inTurn(cwd, () => this.#parts.capture.editing(cwd, file)).catch(this.#parts.warn)
+  }
+
+  ended(given: EndedCommand): Recording {
+    const { capture, clock, log, warn } = this.#parts
+    const ended = { ...given, ran: { ...given.ran, endedAt: clock.now() } }
+    const { cwd, endedAt: at, mode, session, startedAt } = ended.ran
+    const first = { at, startedAt, result: ended.result, session: session && shortHash(session, 12) }
+    const seq = mode === 'off' ? undefined : log.append(first)
+    const readers = this.#inTurn(cwd, () => this.#pass(ended, seq)).catch((error: unknown): Readers => {
+      // The caller reports why the failure has no answer.
+      if (!ended.failure) warn(error)
+      capture.missed(ended.ran)
+      return { result: 'unclear' }
+    })
+    const done = readers.then((all) => Promise.all([all.captured, all.ways, all.done]))
+    const work = { root: findRoot(cwd), done }
+    this.#open.add(work)
+    void done.then(() => this.#open.delete(work))
+    return {
+      result: readers.then(({ result }) => result),
+      captured: readers.then(({ captured }) => captured),
+      ways: readers.then(({ ways = [] }) => ways),
+      done,
+    }
+  }
+
+  /** Resolves when the commands so far of the checkout around a folder are recorded. */
+  async settled(cwd: string): Promise<void> {
+    const root = findRoot(cwd)
+    await Promise.all(this.#open.values().flatMap((one) => (one.root === root ? [one.done] : [])))
+  }
+
+  /** Returns the errors without a fix that have stopped many sessions since a time. */
+  obstacles(since: number): readonly Obstacle[] {
+    return obstaclesIn(this.#parts.log.ofSessions(since), this.#parts.captures.fixedErrors())
+  }
+
+  /** Runs `work` after the earlier work of a checkout. */
+  #inTurn<Value>(cwd: string, work: () => Promise<Value> | Value): Promise<Value> {
+    const root = findRoot(cwd)
+    const turn = (this.#turns.get(root) ?? Promise.resolve()).then(work)
+    const over: Promise<unknown> = turn
+      .catch(() => {})
+      .then(() => this.#turns.get(root) === over && this.#turns.delete(root))
+    this.#turns.set(root, over)
+    return turn
+  }
+
+  /** Passes a command to the readers. Each takes note of it before its first `await`. */
+  async #pass(ended: EndedCommand, seq: number | undefined): Promise<Readers> {
+    const { capture, comparison, warn, ways } = this.#parts
+    const { isFiltered, output } = ended
+    const [failure, place, project] = await Promise.all([ended.failure, ended.place, findProject(ended.ran.cwd)])
+    const ran = { ...ended.ran, project }
+    const isBack = ended.result === 'passed' && isFiltered && capture.repeats(ran, output)
+    const result = isBack ? 'unclear' : ended.result
+    this.#parts.texts.ran(ran, result)
+    const failed = (error: unknown): undefined => void warn(error)
+    const record = this.#describe(seq, { ...ended, ran, result }, failure?.problem).catch(failed)
+    const compare = (end: Omit<Parameters<Comparison['record']>[1], 'record'>): Promise<unknown> => {
+      const compared = place && comparison.record(place, { ...end, record, isHook: ran.agent === 'hook' })
+      compared?.done.catch(warn)
+      return Promise.allSettled([compared?.read, record])
+    }
+    if (result === 'unclear') {
+      const step = { ...ran, isUnfinished: ran.isUnfinished ?? mentionsFailure(output) }
+      ways.stepped(step)
+      capture.stepped(step)
+      return { result }
+    }
+    if (result === 'failed') {
+      const { answer, problem } = failure ?? {}
+      const item = answer?.fixes.find(({ band }) => band === 'known')?.id
+      const read =
+        answer && problem ? [ways.failed(ran, output, problem), capture.failed(ran, output, answer, problem)] : []
+      const compared = compare({ failure: { problem: answer?.problem ?? null, output }, item })
+      return { result, done: Promise.all([compared, ...read.map((one) => one.catch(warn))]) }
+    }
+    const upgrade = place && comparison.upgradeBefore(place).catch(failed)
+    const tags = upgrade?.then((one) => one && tagsOf(one.name, [one.from, one.to]))
+    const passed = { ...ran, isUpToDate: isUpToDate(output), tags }
+    const found = ways.passed(passed).then(undefined, (error: unknown) => failed(error) ?? [])
+    const captured = capture.passed(passed).catch(failed)
+    return { result, captured, ways: found, done: compare({ item: captured.then((kept) => kept?.item) }) }
+  }
+
+  /** Adds to a record what the checkout says, or deletes it. Returns its number if it stays. */
+  async #describe(
+    seq: number | undefined,
+    { output, ran, result }: EndedCommand,
+    problem: Problem | undefined,
+  ): Promise<number | undefined> {
+    const { isRecorded, log, warn } = this.#parts
+    if (seq === undefined) return undefined
+    const checkout = findRoot(ran.cwd)
+    const [isWanted, head] = await Promise.all([
+      isRecorded({ ...ran, output: problem ? output : '' }),
+      readHead(checkout),
+    ])
+    if (!isWanted) return void log.remove(seq)
+    log.amend(seq, {
+      result,
+      project: ran.project,
+      clone: findMainFolder(checkout),
+      checkout,
+      folder: relativePath(checkout, ran.cwd),
+      command: firstChars(withoutKeys(ran.command), COMMAND_CHARS),
+      head,
+      errors: problem && errorsIn(problem),
+    })
+    if (head !== undefined && !isTrivial(ran.command) && !ran.isLate)
+      readEditState(checkout, ran.endedAt ?? 0).then((edits) => log.amend(seq, { edits }), warn)
+    return seq
+  }
+}
+
+const errorsIn = (problem: Problem): readonly LoggedError[] =>
+  [problem, ...problem.further].filter(isRecognised).flatMap((one) => {
+    const [{ message = '', tool = '' }, test] = [one.primary ?? {}, failedTestOf(one)]
+    return { tool, message: briefly(message), test: test && briefly(test) }
+  })
