@@ -128,6 +128,7 @@ function comparison(question: AskedSide, candidate: Candidate, standing: MatchSt
     veto,
     features,
     isRelated:
+      standing.section !== undefined ||
       hits.length + features.template + features.code + features.cause + (candidate.meaning ?? 0) > 0 ||
       detail.telling.values().some((word) => item.words.has(word)) ||
       detail.typed.some((one) => isTelling(one.word, true) && hasTyped(one, item.words, candidate.spellings)),

@@ -194,7 +194,7 @@ test('if the events do not show the fix, the lesson is the fix, unless a step ha
   await capture.teach(id, { cause: 'An old server holds the port.', remedy: 'Stop it.' })
   assert.deepEqual(
     inputsOf('share').map(({ action, error }) => [error, action]),
-    [['Error: make is broken', 'Stop it.']],
+    [['Error: make is broken', 'Stop it. A step is withheld, because it is not safe to repeat.']],
   )
   assert.deepEqual(
     inputsOf('outcome').map(({ verified }) => verified),

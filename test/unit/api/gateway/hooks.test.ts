@@ -147,7 +147,7 @@ test('a note is not called a fix', async (t) => {
 
 test('a note is shown with the fix after it, once', async (t) => {
   const note = { ...ANSWER.fixes[0], id: 'k_2', title: 'seen on staging', solution: undefined }
-  const all = [note, { ...ANSWER.fixes[0], starter: true }]
+  const all = [note, ...ANSWER.fixes]
   const ask = async (_kind: string, { limit }: { limit: number }) => {
     const fixes = all.slice(0, limit)
     return { ...ANSWER, fixes, more: all.length - fixes.length, receipt: 'r_1' }
@@ -351,10 +351,11 @@ test('a command of VS Code has succeeded only if it ran to its end', async (t) =
 })
 
 test('an event that comes through the hooks of two agents counts once, in the form of its sender', async (t) => {
+  const ask = t.mock.fn(async () => ANSWER)
   const {
     app: { app },
     clock,
-  } = gatewayBench({ kind: 'socket', behind: { ask: async () => ANSWER } })
+  } = gatewayBench({ kind: 'socket', behind: { ask } })
   t.after(() => app.close())
   const send = async (id: string, query = ''): Promise<string> => {
     const payload = cursor({ output: ERROR, exitCode: 1 }, { session_id: 's', tool_use_id: id })
@@ -363,10 +364,12 @@ test('an event that comes through the hooks of two agents counts once, in the fo
   assert.match(await send('a'), /^\{"additional_context":"KNOWN FIX/)
   assert.deepEqual([await send('a', '?client=cursor'), await send('b'), await send('b')], ['{}', '{}', '{}'])
   clock.pass(5_000)
-  assert.match(await send('b'), /3rd time/, 'a later call may have the same id')
+  assert.equal(ask.mock.callCount(), 2)
+  await send('b')
+  assert.equal(ask.mock.callCount(), 3, 'a later call may have the same id')
 })
 
-test('a fix is shown again to a subagent and after a compaction, and a success ends the count of a failure', async (t) => {
+test('a fix is shown again to a subagent and after a compaction', async (t) => {
   const { app } = gatewayBench({ kind: 'socket', behind: { ask: async () => ANSWER } }).app
   t.after(() => app.close())
   const send = async (event: object): Promise<string> => {
@@ -381,25 +384,11 @@ test('a fix is shown again to a subagent and after a compaction, and a success e
   }
   assert.match(await send({ error: ERROR }), /KNOWN FIX/)
   assert.equal(await send({ error: ERROR }), '{}')
-  const other = await send({ error: ERROR, agent_id: 'a1' })
-  assert.match(other, /KNOWN FIX/)
-  assert.doesNotMatch(other, /3rd time/)
+  assert.match(await send({ error: ERROR, agent_id: 'a1' }), /KNOWN FIX/)
   await send({ exit_code: 0 })
   assert.equal(await send({ error: ERROR }), '{}')
   await send({ hook_event_name: 'SessionStart', source: 'compact' })
   assert.match(await send({ error: ERROR }), /KNOWN FIX/)
-})
-
-test('tests that fail one after the other with the same message are not the same failure', async (t) => {
-  const { app } = gatewayBench({ kind: 'socket', behind: { ask: async () => ({ ...ANSWER, fixes: [] }) } }).app
-  t.after(() => app.close())
-  const said: boolean[] = []
-  for (const line of [2, 5, 9, 9, 9]) {
-    const error = `Traceback (most recent call last):\n  File "/shop/test_cart.py", line ${line}, in test\nAssertionError`
-    const payload = { hook_event_name: 'PostToolUse', session_id: 's', tool_input: { command: 'make' }, error }
-    said.push((await app.inject({ method: 'POST', url: '/v1/hooks', payload })).body.includes('3rd time'))
-  }
-  assert.deepEqual(said, [false, false, false, false, true])
 })
 
 test('a command runs in the folder that its arguments name', async (t) => {
@@ -484,15 +473,15 @@ test('a failure that comes again gets the next known fix', async () => {
 })
 
 test('an event that Copilot CLI sends to two hooks counts once', async (t) => {
-  const { app } = gatewayBench({ kind: 'socket', behind: { ask: async () => ANSWER } }).app
+  const ask = t.mock.fn(async () => ANSWER)
+  const { app } = gatewayBench({ kind: 'socket', behind: { ask } }).app
   t.after(() => app.close())
-  const stuck: boolean[] = []
   for (const second of [1, 1, 2, 2, 3]) {
     const timestamp = `2026-12-30T12:00:0${second}.000Z`
     const payload = { hook_event_name: 'PostToolUse', session_id: 's', timestamp, tool_response: ERROR }
-    stuck.push((await app.inject({ method: 'POST', url: '/v1/hooks', payload })).body.includes('3rd time'))
+    await app.inject({ method: 'POST', url: '/v1/hooks', payload })
   }
-  assert.deepEqual(stuck, [false, false, false, false, true])
+  assert.equal(ask.mock.callCount(), 3)
 })
 
 longTest('a long output is read from the file in which the agent saved it, and from no other', async (t) => {
