@@ -68,6 +68,7 @@ const modules: Readonly<Record<string, Rules>> = {
   capture: { packages: ['unbash'] },
   'capture/runs': {},
   'privacy/projects': { packages: ['zod'] },
+  'capture/checks': { packages: ['zod'] },
   'node/reports': { packages: ['zod'] },
   'capture/comparison': { packages: ['zod'] },
   'capture/recorder': {},

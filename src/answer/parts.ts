@@ -1,6 +1,7 @@
 import type { Ways } from '../capture/index.ts'
+import type { RunHistory } from '../capture/checks/index.ts'
 import type { Comparison } from '../capture/comparison/index.ts'
-import type { PackageUpgrade } from '../capture/runs/index.ts'
+import type { CommandPlace, PackageUpgrade } from '../capture/runs/index.ts'
 import type { CloneOf } from '../repository/origin/index.ts'
 import type { ItemOf } from '../repository/pages/index.ts'
 import type { Precedents } from '../repository/precedents/index.ts'
@@ -19,6 +20,10 @@ export interface TeamKnowledge {
   notes?(input: GuideInput): Promise<Answer['fixes']>
   /** Returns the fixes that others needed after an upgrade. */
   needed?(upgrade: PackageUpgrade, project: string | undefined): Promise<Needed>
+  /** Returns the team's known fix for one more error of an output. */
+  readonly known?: (input: ResolveInput) => Promise<Answer>
+  /** Returns the runs of a project's checks so far. `watched`: the command, if it is recorded as a run of its own. */
+  history?(project: Promise<string>, watched?: CommandPlace): Promise<RunHistory | undefined>
   /** Returns who else has met an error. */
   peers?(answer: Answer, origin: string | undefined): Promise<Pick<Answer, 'elsewhere' | 'lease'>>
 }

@@ -299,6 +299,26 @@ export class Capture {
     if (this.#parts.captures.reword(repaired.id, repaired.problem)) repaired.known = []
   }
 
+  /** Closes the errors of a command that has failed only in flaky tests. */
+  flaked(ran: CommandRun): void {
+    using _snapshots = this.#holdSnapshots()
+    const failures = this.#failures.all(resolveCommandLinks(ran))
+    this.#failures.drop((one) => failures.includes(one), 'intermittent')
+  }
+
+  /** Saves the fixes of tests that a whole run no longer has, although another test still fails. */
+  async repaired(given: CommandRun): Promise<Captured | undefined> {
+    using _snapshots = this.#holdSnapshots()
+    const line = resolveCommandLinks(given)
+    const last = this.#failures.all(line).at(-1)
+    const [one] = last?.repaired.filter(({ next, test }) => next === last && test !== undefined) ?? []
+    if (!last || !one) return undefined
+    await last.ready
+    const found = await this.#causeOf(one, line).catch((): Reason => 'slow')
+    last.repaired = last.repaired.filter((other) => other !== one)
+    return found && this.#settle(one, found, false)
+  }
+
   /** Gives up on saving a fix for the failures around a folder, because one of its commands could not be read. */
   missed({ cwd }: Command): void {
     for (const one of this.#failures.all()) if (isWithin(one.root, resolveProjectLinks(cwd))) one.doubt = 'late'

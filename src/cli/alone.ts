@@ -36,6 +36,7 @@ const callsTo = (post: Post, failed: RemoteNodeCalls['failed']): RemoteNodeCalls
   guide: (body) => post('/v1/guide', body),
   forecast: (body, project) => post('/v1/forecast', body, projectHeader(project)),
   item: (id) => post.item(id),
+  runs: (project) => post.runs(project),
   failed,
 })
 

@@ -27,6 +27,7 @@ export interface Post {
     headers?: Readonly<Record<string, string>>,
   ): Promise<Reply<`POST ${Path}`>>
   item(id: string): Promise<Reply<'GET /v1/items/:id'>>
+  runs(project: string): Promise<Reply<'GET /v1/tests/runs'>>
 }
 
 /** Returns a client for the given node, else for the local one; undefined if none runs. */
@@ -92,7 +93,10 @@ export function postTo(flags: Flags<'ci' | 'forecast'>): Post | undefined {
     if ((reply.statusCode ?? 500) >= 400) throw fromProblem(answer as ProblemReply)
     return answer as Of
   }
-  return Object.assign(send, { item: (id: string) => send<never>(`/v1/items/${encodeURIComponent(id)}`) })
+  return Object.assign(send, {
+    item: (id: string) => send<never>(`/v1/items/${encodeURIComponent(id)}`),
+    runs: (project: string) => send<never>(`/v1/tests/runs?project=${project}`),
+  })
 }
 
 /** Shortens a text by whole lines, or else before a command in backticks: a part of a command would do something else. */

@@ -16,6 +16,7 @@ import {
   narrowingHeaders,
   NODE_NAME,
   NODE_NAME_RULE,
+  shellIn,
   SwarmError,
 } from '../common/index.ts'
 import {
@@ -635,8 +636,7 @@ const HEADER_CHARS_MAX = 10_000
  * values are sent.
  */
 export function environmentHeader(): Readonly<Record<string, string>> {
-  const { PATH: path = '' } = process.env
-  const text = Buffer.from(JSON.stringify({ path, variables: Object.keys(process.env) })).toString('base64url')
+  const text = Buffer.from(JSON.stringify(shellIn(process.env))).toString('base64url')
   return text.length > HEADER_CHARS_MAX ? {} : { 'mcp-swarm-environment': text }
 }
 

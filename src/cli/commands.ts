@@ -309,6 +309,7 @@ export const COMMANDS = [
     '<command...>': 'the command and its arguments, after --',
     '--no-pty': 'do not run the command in a pseudo-terminal',
   }),
+  knowledgeCommand('tests', "list this project's flaky and failing tests", 'tests.tests'),
   knowledgeCommand('compare', 'compare the machines where a command fails and passes', 'compare.compare', {
     '<command...>': 'the command and its arguments, after --',
   }),
@@ -322,6 +323,7 @@ export const COMMANDS = [
     '<command...>': 'the command and its arguments, after --',
     '--node <url>': 'address of the node to ask; its API key is read from SWARM_API_KEY',
     '--code-quality <file>': 'write the known fix as a GitLab Code Quality report',
+    '--junit <file>': 'read the tests from this JUnit report, which the command writes',
     '--cache-dir <folder>': 'a folder that lasts until the next build (default: the temporary folder)',
   }),
   knowledgeCommand(

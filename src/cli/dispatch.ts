@@ -6,6 +6,7 @@ const FILES = {
   bugreport: () => import('./verbs/bugreport.ts'),
   bulk: () => import('./verbs/bulk.ts'),
   ci: () => import('./verbs/ci.ts'),
+  tests: () => import('./verbs/tests.ts'),
   compare: () => import('./verbs/compare.ts'),
   completion: () => import('./verbs/completion.ts'),
   config: () => import('./verbs/config.ts'),

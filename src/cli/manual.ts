@@ -57,9 +57,13 @@ $ mcp-swarm run -- npm test
 ✗ npm test exited 1
 ✓ known fix  Cannot find module 'left-pad'
   npm install left-pad`,
+  tests: `Lists the tests that were flaky in the last 30 days, and those whose last run on a clean checkout of the default branch failed. In a team project, the runs of colleagues and of "ci" count too. The time lost is that of all runs in which the test failed so.
+$ mcp-swarm tests
+flaky    mail.test.js > sends in time
+         failed 3 of 11 times on unchanged code; first at 95f47cc, last 2 h ago; 4 min lost`,
   compare: `Does not run the command. It compares its last failure and its last success on each connected machine, as "run" and the hooks of agents recorded them. Exit code 4: no cause is named.
 
-It compares the system, versions of runtimes and of the lockfile's packages, hashes of configuration files, and names of environment variables, never their values. Machines that fail with another error are left out. Other machines are asked only in a team project, and do not answer a guest.
+It compares the system, versions of runtimes and of the lockfile's packages, hashes of configuration files, names of environment variables, and the values of TZ, LANG, CI and NODE_ENV. Machines that fail with another error are left out. Other machines are asked only in a team project, and do not answer a guest.
 
 A difference is named if it has a link to the error, or if it alone separates at least two failing machines from two passing ones. Nothing is recorded with "capture: off", and "questions: local" compares this machine's own runs only.
 $ mcp-swarm compare -- npm test
@@ -77,7 +81,7 @@ $ mcp-swarm forecast
 4 packages changed
 ! react 18.3.1 → 19.0.0 broke 3 of 4 projects here
     known fix: Replace ReactDOM.render by createRoot (k_yvw2vwkqqwz2kkru)`,
-  ci: `For build servers: starts no node, and the exit code is that of the command. The command does not get SWARM_API_KEY. On GitHub the known fix also appears as an annotation, and on GitLab in its code quality report. Without --node it uses the node on this machine. If no node answers, it uses the pages of the checkout and the built-in fixes.
+  ci: `For build servers: starts no node, and the exit code is that of the command. The command does not get SWARM_API_KEY. It prints the verdicts of failed tests, and gives the team the result of the run. On GitHub the failed tests also appear in the job's summary, the known fix as an annotation, and on GitLab in its code quality report. Without --node it uses the node on this machine. If no node answers, it uses the pages of the checkout and the built-in fixes.
 
 Text of a fix that a runner would execute, such as ::add-mask:: or ##vso[, is printed with a space in it. If Git is missing or refuses the checkout, the project is read from the variables of GitHub, Gitea, GitLab, Jenkins, Azure Pipelines, CircleCI, Buildkite or Bitbucket. For a certificate made by the node or by your own authority, set NODE_EXTRA_CA_CERTS; to use HTTPS_PROXY, set NODE_USE_ENV_PROXY=1.
 

@@ -1,4 +1,4 @@
-import { asSwarmError, firstChars } from '../common/index.ts'
+import { asSwarmError, firstChars, lastChars } from '../common/index.ts'
 import { findProject } from '../repository/index.ts'
 import { answeringNode, call, environmentHeader, type LocalNode, type Reply } from './client.ts'
 import type { Flags } from './commands.ts'
@@ -11,6 +11,8 @@ import { answerTo } from './text-editor.ts'
 /** Time-out for the fix: a node's first question loads the built-in fixes, which is slow on a busy machine. Milliseconds. */
 const FIX_MS_MAX = 10_000
 const COMMAND_CHARS = 4_000
+/** The end of a successful command's output, which has the counts of its tests. */
+const SUMMARY_CHARS = 16_000
 const ASK_MS_MAX = 5_000
 /** Time after which an unanswered question about the lesson is skipped: a script may have a terminal too. Milliseconds. */
 const LESSON_MS_MAX = 15_000
@@ -33,7 +35,6 @@ export interface EndedRun {
   /** Milliseconds since 1970. */
   readonly started: number
   readonly code: number
-  /** Empty if the command succeeded. */
   readonly output: string
 }
 
@@ -52,10 +53,13 @@ export async function report(node: LocalNode, ended: EndedRun): Promise<Reply<'P
   const { code, command, output, started } = ended
   if (node.absent) {
     const answer =
-      output.trim() === '' ? undefined : await askAbout(node, command, { error: output, exit_code: code })
+      code === 0 || output.trim() === ''
+        ? undefined
+        : await askAbout(node, command, { error: output, exit_code: code })
     return { answer }
   }
-  const body = { command: firstChars(command, COMMAND_CHARS), started, exit_code: code, output }
+  const text = code === 0 ? { summary: lastChars(output, SUMMARY_CHARS) } : { output }
+  const body = { command: firstChars(command, COMMAND_CHARS), started, exit_code: code, ...text }
   return call(node, 'POST /v1/runs', { timeoutMs: FIX_MS_MAX, headers: environmentHeader(), body })
 }
 
@@ -71,7 +75,7 @@ export async function finishCapture(
     const { off } = await call(node, 'GET /v1/captures', { timeoutMs: ASK_MS_MAX, query: { limit: 1 } })
     if (off !== null && flags.verbose) say(`mcp-swarm: ${plain(off)}`)
   }
-  if (code !== 0) return
+  if (code !== 0 && captured === undefined) return
   if (captured === undefined || draft === undefined) {
     if (captured) say(`\n${paint('green', '✓', process.stderr)} ${plain(captured)}`)
     return offerLesson(node, started)

@@ -1,5 +1,6 @@
 import { Folders } from '../agents/folders/index.ts'
 import { Capture, Captures, WayResults, Ways } from '../capture/index.ts'
+import { Checks, Exchange } from '../capture/checks/index.ts'
 import { Comparison } from '../capture/comparison/index.ts'
 import { Recorder, SentTexts } from '../capture/recorder/index.ts'
 import { Runs, Upgrades } from '../capture/runs/index.ts'
@@ -9,16 +10,19 @@ import { Precedents } from '../repository/precedents/index.ts'
 import { Snapshots } from '../repository/snapshots/index.ts'
 import { systemTimers } from '../swarm/network/index.ts'
 import { explainCaptureOff, findFoldersIfCaptured, isRecorded, readCaptureMode } from './capture.ts'
-import { type StartContext } from './context.ts'
+import type { StartContext } from './context.ts'
 import type { Ask } from './engine/index.ts'
 import { isAtLeast, reportPeers } from './gateway-ports.ts'
 import { openProjects } from './projects.ts'
-import { Reports } from './reports/index.ts'
+import { BY_KEY, type ReportInput, Reports } from './reports/index.ts'
 import type { Core } from './start-engine.ts'
 import { CommandLog, type LocalDb } from './storage/index.ts'
 
-/** Longest wait for an answer about shared folders. Milliseconds. */
-const FOLDER_MS_MAX = 5_000
+/** Longest wait for an answer about shared folders or runs. Milliseconds. */
+const PEER_MS_MAX = 5_000
+
+/** Interval for noticing new runs of tests and new members. Milliseconds. */
+const EXCHANGE_MS = 1_000
 
 /** Interval for deleting the snapshots of a worktree that is gone. Milliseconds. */
 const SWEEP_MS = 3_000
@@ -93,10 +97,22 @@ export async function openAgentServices(
     peers: {
       list: reportPeers(engine).list,
       isRemoved: (id) => engine.isRemoved(nodeId(id)) || engine.isRemoved(self),
-      ask: async (id, box) => (await reports.one(id, 'folders', { box }, FOLDER_MS_MAX))?.box,
+      ask: async (id, box) => (await reports.one(id, 'folders', { box }, PEER_MS_MAX))?.box,
     },
   })
   onStop(() => folders.stop())
+  const checks = new Checks({
+    db: local,
+    clock,
+    self: { id: self, name },
+    isShared: (origin) => origin === BY_KEY || (config.questions !== 'local' && team.projects.isTeam(origin)),
+  })
+  const exchange: Exchange = new Exchange({
+    checks,
+    clock,
+    members: team.members,
+    send: (id, offer) => reports.one(id, 'checks', offer as ReportInput<'checks'>, PEER_MS_MAX),
+  })
   const reports: Reports = new Reports({
     self: { id: self, name },
     clock,
@@ -106,6 +122,7 @@ export async function openAgentServices(
     runs,
     upgrades,
     folders,
+    exchange,
     colleagues: team.colleagues,
     isTeam: (project) => team.projects.isTeam(project),
     log: (lines, level) => readNewestLines(paths.log, lines, isAtLeast(level)),
@@ -123,13 +140,15 @@ export async function openAgentServices(
   })
   const warn = (error: unknown): void => remark('warn', `capture: ${String(error)}`)
   const texts = new SentTexts(local.table('texts'), clock)
-  const recorder = new Recorder({ log, texts, captures, capture, ways, comparison, clock, isRecorded, warn })
+  const recorder = new Recorder({ log, texts, captures, capture, ways, checks, comparison, clock, isRecorded, warn })
   const whyCaptureOff = async (folder: string) => (await explainCaptureOff(folder))?.why
   team.start()
+  onStop(systemTimers.every(EXCHANGE_MS, () => void exchange.run().catch(warn)))
   const { boundary, ensureAdopted, otherNodeOf, projects } = team
   return {
     boundary,
     capture,
+    checks,
     ensureAdopted,
     otherNodeOf,
     precedents,

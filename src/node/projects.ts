@@ -41,6 +41,7 @@ export async function openProjects(
   // Members read this log, so it names no project.
   const warn = (error: unknown): void => remark('warn', `team projects: ${asSwarmError(error).code}`)
   const isGuest = (node: string): boolean => engine.guestSince(nodeId(node)) !== undefined
+  const members = () => (isGuest(self) ? [] : reportPeers(engine).list()).filter(({ id }) => !isGuest(id))
   const check = (): void =>
     void colleagues
       .ask()
@@ -64,7 +65,7 @@ export async function openProjects(
     projects,
     clock,
     key: sharing.projectSalt,
-    members: () => (isGuest(self) ? [] : reportPeers(engine).list()).filter(({ id }) => !isGuest(id)),
+    members,
     ask: (id, workers) => reports().one(id, 'workers', workers, ANSWER_MS_MAX),
   })
   const boundary: Boundary = new Boundary({
@@ -122,6 +123,7 @@ export async function openProjects(
     ensureAdopted,
     boundary,
     colleagues,
+    members,
     projects,
     start() {
       onStop(systemTimers.every(CHECK_MS, check))

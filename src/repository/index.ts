@@ -24,3 +24,4 @@ export {
 } from './history.ts'
 export { findTrackedLines, findTrackedTexts, listFiles, listIgnored, listNotCheckedOut } from './tracked.ts'
 export { listEdits, readEditState } from './working-tree.ts'
+export { type Lineage, type NamedCommit, readBase, readChangedFiles, readLineage } from './lineage.ts'

@@ -64,3 +64,4 @@ export {
   readText,
   type TextToRead,
 } from './readings.ts'
+export { type FailedTest, jobsIn, readTests, type TestReport } from './tests/report.ts'

@@ -11,6 +11,7 @@ import type { MemoryPort } from '../../src/api/operations/parts.ts'
 import type { GatewayParts } from '../../src/api/gateway/parts.ts'
 import { Load } from '../../src/api/http/load.ts'
 import { Capture, type Ways } from '../../src/capture/index.ts'
+import { Checks } from '../../src/capture/checks/index.ts'
 import { Recorder, SentTexts } from '../../src/capture/recorder/index.ts'
 import { problemOf } from '../../src/node/engine/context/index.ts'
 import { CommandLog } from '../../src/node/storage/index.ts'
@@ -109,6 +110,8 @@ const NO_WAYS = {
 }
 
 const NO_CAPTURE = {
+  flaked: () => {},
+  repaired: async () => undefined,
   repeats: () => false,
   editing: () => {},
   missed: () => {},
@@ -143,6 +146,7 @@ export function gatewayBench({
   const refusals: string[] = []
   const capture = behind.capture instanceof Capture ? behind.capture : { ...NO_CAPTURE, ...behind.capture }
   const ways = { ...NO_WAYS, ...behind.ways }
+  const checks = new Checks({ db: localDb(), clock, self: { id: 'n_1', name: 'alpha' }, isShared: () => true })
   const texts = new SentTexts(localDb().table('texts'), clock)
   const parts: GatewayParts = {
     ask: (question) => {
@@ -209,7 +213,9 @@ export function gatewayBench({
       prepare: async () => undefined,
     },
     texts,
+    checks,
     recorder: new Recorder({
+      checks,
       texts,
       captures: { fixedErrors: () => new Set() },
       log: new CommandLog(localDb()),

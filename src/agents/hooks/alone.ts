@@ -8,7 +8,7 @@ import {
   readEndInSession,
   readSavedOutput,
 } from '../../capture/index.ts'
-import { joinLines, TEST_AGENT } from '../../common/index.ts'
+import { joinLines, shellIn, TEST_AGENT } from '../../common/index.ts'
 import { findProject, removeOwnSecrets } from '../../repository/index.ts'
 import { senderOf } from '../clients/index.ts'
 import { AFTER, answerWith, commandOf, endOf, failureSoFar, HookBody, type HookEvent, PROMPT } from './call.ts'
@@ -63,7 +63,13 @@ async function textForCommand(given: HookEvent, sources: HookSources): Promise<s
   if (typeof failure !== 'object' || failure.output === '') return undefined
   if (!sources.isFirst(JSON.stringify([given['tool_use_id'], typed, failure.output]))) return undefined
   const { cwd: folder } = bare
-  const question = { ...questionOf(event, commandOf(event), failure), folder, project: await findProject(folder) }
+  const place = { ...bare, ...shellIn(process.env) }
+  const question = {
+    ...questionOf(event, commandOf(event), failure),
+    folder,
+    project: await findProject(folder),
+    place,
+  }
   const { findings } = await answerFailure({ ...question, isLocal: true }, sources.partsFor(folder))
   const texts = textsFor(findings, {
     hasSeen: () => false,

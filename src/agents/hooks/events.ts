@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { isLooking, isTrivial } from '../../capture/index.ts'
+import { type Captured, isLooking, isTrivial } from '../../capture/index.ts'
 import type { Recording } from '../../capture/recorder/index.ts'
 import { RecentMap } from '../../common/index.ts'
 import { readEnvironment } from '../../repository/packages/index.ts'
@@ -132,7 +132,8 @@ export function createEventHandler(parts: HookParts): (call: HookCall) => Promis
     }
     // A failure without output has nothing to look up, but it must not count as a success.
     const failure = end.output === '' ? undefined : answerCall(parts, call, { failure: end, about, folder })
-    if (ran) recorder.ended({ ran, result: 'failed', output: end.output, failure, place })
+    const failed = { result: 'failed', output: end.output, isFiltered: Boolean(bare?.tail), failure, place } as const
+    if (ran) void recorder.ended({ ran, ...failed }).captured.then((kept) => sayKept(call, kept))
     await failure
   }
 
@@ -141,12 +142,14 @@ export function createEventHandler(parts: HookParts): (call: HookCall) => Promis
     if (!command || (recording && (await recording.result) !== 'passed')) return
     for (const { problem } of call.session.passed(command, call.turn)) comparison.solved(problem)
     const [kept] = recording ? await Promise.all([recording.captured, recording.ways]) : []
-    if (kept)
-      call.say({
-        text: kept.draft ? `${kept.text} ${ASK_USER}` : kept.text,
-        advice: [{ kind: 'capture', id: 'capture' }],
-      })
+    sayKept(call, kept)
   }
+
+  const sayKept = (call: HookCall, kept: Captured | undefined): void =>
+    call.say({
+      text: kept?.draft ? `${kept.text} ${ASK_USER}` : kept?.text,
+      advice: [{ kind: 'capture', id: 'capture' }],
+    })
 
   /** Answers the output of a background command, which the agent has just read. */
   const afterReading = (call: HookCall): Promise<void> => {

@@ -1,11 +1,12 @@
 import { answerFailure, type FailureFinding, onThisNode } from '../../answer/index.ts'
 import type { Answer } from '../../answer/schemas/index.ts'
 import { placeOfError } from '../../capture/index.ts'
+import { hashOfSession } from '../../capture/recorder/index.ts'
 import { joinLines, sha256, TEST_AGENT } from '../../common/index.ts'
 import type { Ask } from '../../node/engine/index.ts'
 import { findProject } from '../../repository/index.ts'
 import type { Problem } from '../../resolve/index.ts'
-import { type HookCall, type HookFailure, placeOfCall } from './call.ts'
+import { type HookCall, type HookFailure, placeOfCall, sessionOf } from './call.ts'
 import type { HookParts } from './parts.ts'
 import { type Listener, questionOf, textsFor } from './texts.ts'
 
@@ -47,7 +48,8 @@ export async function answerCall(
   if (folder !== undefined) parts.boundary.failed(folder, joinLines(command, failure.output))
   const project = folder === undefined ? event.project : await findProject(folder)
   const [origin, place] = await Promise.all([call.origin, placeOfCall(call)])
-  const question = { ...questionOf(event, command, failure), folder, project, origin, place }
+  const ran = { session: hashOfSession(sessionOf(event, call.sessionKey)), since: call.limits.sessionSince }
+  const question = { ...questionOf(event, command, failure), folder, project, origin, place, ran }
   const isTest = event['agent'] === TEST_AGENT
   let isAgain = false
   const tell = (findings: readonly FailureFinding[]): void => {

@@ -1,5 +1,5 @@
 import type { FailureFinding, FailureQuestion } from '../../answer/index.ts'
-import { changedForAgent, fixForHook, notesForHook } from '../../answer/render/index.ts'
+import { changedForAgent, fixForHook, notesForHook, testsForHook } from '../../answer/render/index.ts'
 import type { Fix } from '../../answer/schemas/index.ts'
 import { briefingOf, isTrivial, type WayAdvice, wayIn } from '../../capture/index.ts'
 import type { HookEvent, HookFailure } from './call.ts'
@@ -60,6 +60,8 @@ export function textsFor(findings: readonly FailureFinding[], listener: Listener
   const others = findings.flatMap((one): HookText | [] => {
     const { fields, isDoubtful, kind, text: line } = one
     if (kind === 'way') return wayText(one, listener)
+    if (one.tests) return verdictText(one, listener)
+    if (kind === 'job') return []
     const text = fields ? changedForAgent(fields) || notesForHook(fields) : line
     return text && !isAgain && !isDoubtful && !hasSeen(text)
       ? { text, shows: [text], advice: [{ kind, id: text }] }
@@ -74,6 +76,13 @@ export function textsFor(findings: readonly FailureFinding[], listener: Listener
     .flatMap((some) => nextFixes(some, listener))
   const texts = chosen.flatMap(({ fix, from }) => (fix ? [fixText(fix, from?.receipt ?? null)] : []))
   return [...others, ...texts].filter(({ text }) => text)
+}
+
+/** An agent hears each excuse once, and nothing about failures that are its own. */
+function verdictText({ fields = {}, tests = [] }: FailureFinding, { hasSeen }: Listener): HookText {
+  const shows = tests.flatMap(({ isNews, name, verdict }) => (isNews ? `${verdict} ${name}` : []))
+  const text = shows.every((key) => hasSeen(key)) ? undefined : testsForHook(fields)
+  return { text, shows, advice: [{ kind: 'verdict', id: 'verdict' }] }
 }
 
 function fixText(fix: Fix, receipt: string | null): HookText {

@@ -5,11 +5,14 @@ import type { AnswerParts } from '../parts.ts'
 import type { Answer } from '../schemas/index.ts'
 import type { FailureFinding, FailureQuestion } from './finding.ts'
 import { builtInFixes, changes, pageFixes, peers, teamFixes, ways } from './sources.ts'
+import { fieldsOfTests, testedParts, testFixes, verdicts } from './tests.ts'
 
-const SOURCES = [changes, ways, teamFixes, pageFixes, builtInFixes, peers]
+const SOURCES = [verdicts, changes, ways, teamFixes, testFixes, pageFixes, builtInFixes, peers]
 
-/** `team`: a known fix of the team. `match`: a possible or unconfirmed one. `outdated`: an item whose page was edited. */
+/** `flaky`: all failed tests are. `team`: a known fix of the team. `match`: a possible or unconfirmed one. `outdated`: an item whose page was edited. */
 const PRECEDENCE: Precedence<string> = [
+  { kinds: ['flaky'], hides: ['change', 'peers'] },
+  { kinds: ['tests', 'job'] },
   { kinds: ['change'] },
   { kinds: ['way'], hides: ['built-in'] },
   { kinds: ['outdated'], hides: ['team', 'match'] },
@@ -36,7 +39,7 @@ export async function answerFailure(
   deadline: Deadline<FailureFinding> = { ms: ASKED_MS },
 ): Promise<FailureAnswer> {
   const question = await withEnvironment(given)
-  const { place: _place, ...input } = question
+  const { place: _place, ran: _ran, shell: _shell, ...input } = question
   const ranked = parts.team.resolve({
     ...input,
     clones: input.folder === undefined ? undefined : parts.clones?.keys(),
@@ -44,9 +47,10 @@ export async function answerFailure(
   const problem = parts.readErrors(input)
   // The search fails for the same reason.
   problem.catch(() => {})
+  const tested = testedParts(question)
   const plan = { sources: SOURCES, order: inOrder, deadline, warn: parts.warn }
-  const findings = await gather({ ...parts, question, problem, ranked }, plan)
-  return { findings, answer: answerWith(findings, await ranked) }
+  const findings = await gather({ ...parts, question, problem, ranked, tested }, plan)
+  return { findings, answer: answerWith(findings, { ...(await ranked), ...fieldsOfTests(tested) }) }
 }
 
 /** Adds the packages that are installed in the question's folder, unless it lists them. */

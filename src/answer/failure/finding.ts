@@ -1,6 +1,7 @@
 import type { Way } from '../../capture/index.ts'
+import type { JudgedTest } from '../../capture/checks/index.ts'
 import type { CommandPlace } from '../../capture/runs/index.ts'
-import type { Problem } from '../../resolve/index.ts'
+import type { Problem, TestReport } from '../../resolve/index.ts'
 import type { Finding, Source } from '../findings.ts'
 import type { AnswerParts } from '../parts.ts'
 import type { Answer, Fix, ResolveInput } from '../schemas/index.ts'
@@ -9,6 +10,16 @@ import type { Answer, Fix, ResolveInput } from '../schemas/index.ts'
 export interface FailureQuestion extends ResolveInput {
   /** The command with its environment, by which the log of commands knows it. */
   readonly place?: CommandPlace | undefined
+  /** The asker's environment, also without a command. */
+  readonly shell?: CommandPlace | undefined
+  /** Set if the command is recorded as it ends: its session, and when that began. */
+  readonly ran?: { readonly session?: string | undefined; readonly since?: number | undefined } | undefined
+}
+
+/** The tests of a command, or of one job of a build. */
+export interface TestedPart {
+  readonly report: TestReport
+  readonly job?: { readonly name: string; readonly output: string }
 }
 
 /** What each source gets. The output is read once, and the stored items are ranked once. */
@@ -16,6 +27,7 @@ export interface AskedFailure extends AnswerParts {
   readonly question: FailureQuestion
   readonly problem: Promise<Problem>
   readonly ranked: Promise<Answer>
+  readonly tested: readonly TestedPart[]
 }
 
 export interface FailureFinding extends Finding {
@@ -28,6 +40,7 @@ export interface FailureFinding extends Finding {
   readonly fields?: Partial<Answer>
   /** Its asker's own edits explain the failure as well, so it is not sent unasked. */
   readonly isDoubtful?: boolean | undefined
+  readonly tests?: readonly JudgedTest[]
   /** For a way: itself, and whether it has ended this very error before. */
   readonly way?: Way
   readonly isSameError?: boolean | undefined

@@ -1,6 +1,6 @@
 import { blocksOf, type Fields, firstChars, isRemedy } from '../../common/index.ts'
 import { DETAIL_FIELDS } from '../../knowledge/index.ts'
-import type { Answer, Fix, FoundGuide, GuideAnswer } from '../schemas/index.ts'
+import type { Answer, Fix, FoundGuide, GuideAnswer, TestVerdict } from '../schemas/index.ts'
 
 /*
  * Trims an answer to the caller's token budget, least important part first, and lists what was omitted. The commands of
@@ -55,6 +55,12 @@ const shorterNote =
   }
 /** Keeps the names of the files, and the added and removed lines of a patch. */
 const onlyChanges = (patch: string): string => patch.match(/^(?!--- a\/)[-+].*/gm)?.join('\n') ?? patch
+const onlyJudged = (tests: readonly TestVerdict[]): readonly TestVerdict[] | undefined =>
+  tests.every(({ why }) => why) ? tests : tests.some(({ why }) => why) ? tests.map(onlyVerdict) : undefined
+const onlyVerdict = (test: TestVerdict): TestVerdict => {
+  const { excused, job, message, name, verdict, why } = test
+  return message === '' ? test : { name, verdict, message: '', why, excused, job }
+}
 const withoutCounts = <Shown extends Fix | FoundGuide>(shown: Shown): Shown => {
   const { evidence, from } = shown
   if (evidence.tried === undefined && from.id === undefined) return shown
@@ -105,11 +111,13 @@ const EXPLANATIONS = DETAIL_FIELDS.filter((field) => field !== 'verify' && field
 
 const CUTS: readonly Cut[] = [
   ...COMMON_CUTS,
+  ['details of tests', 'tests', onlyJudged],
   ['counts', 'fixes.*', withoutCounts],
   ...Array.from({ length: 9 }, (): Cut => ['further fixes', '', withoutLastFix]),
   ['counts', 'also.*.fixes.*', withoutCounts],
   ['words of the package', 'upgrade.notes', firstOnly],
   ['what others needed', 'upgrade.needed', firstOnly],
+  ['details of tests', 'tests.*', onlyVerdict],
   ['fixes of other errors', 'also', withoutLast],
   ['fixes of other errors', 'also', remove],
   ['text', 'fixes.0', onlyPassage],
@@ -132,6 +140,7 @@ const CUTS: readonly Cut[] = [
   ['differences', 'fixes.0.differs', firstOnly],
   ['changes', 'differences', firstOnly],
   ['upgrade', 'upgrade', remove],
+  ['tests', 'tests', remove],
   ...[1_200, 600, 300].map((max): Cut => ['action', 'fixes.0.solution', shorterAction(max, false)]),
 ]
 

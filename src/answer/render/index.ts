@@ -31,3 +31,4 @@ export {
 } from './terminal.ts'
 export { commandText, DOUBTS, failedText, lagText, MEMORY_BANDS } from './words.ts'
 export { isWorthShowing } from './precedent.ts'
+export { layOutTests, testsForHook } from './tests.ts'

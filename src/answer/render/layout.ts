@@ -1,5 +1,6 @@
 import { joinLines, joinParagraphs, type Part, plain } from '../../common/index.ts'
 import type { Answer, DraftedGuide, Fix, FoundGuide } from '../schemas/index.ts'
+import { layOutTests } from './tests.ts'
 import {
   avoidText,
   commandText,
@@ -60,10 +61,16 @@ export function layOutAnswer(answer: Answer, wording: LayoutWording, parts: Rend
   const avoid = (answer.avoid ?? []).map(wording.avoid)
   const held = answer.held !== undefined && parts.held
   const also = (answer.also ?? []).map(parts.also)
-  const changed = joinLines(layOutChanged(answer, wording), ...(answer.notes ?? []).map(({ text }) => plain(text)))
-  const head = answer.upgrade?.needed.length || answer.notes ? [] : parts.nothing.head
+  const tests = layOutTests(answer)
+  const changed = joinLines(
+    tests,
+    layOutChanged(answer, wording),
+    ...(answer.notes ?? []).map(({ text }) => plain(text)),
+  )
+  const head = answer.upgrade?.needed.length || answer.notes || tests ? [] : parts.nothing.head
+  const end = tests ? [] : parts.nothing.end
   if (fixes.length === 0)
-    return joinParagraphs(changed, joinLines(...head, ...notes, held, ...avoid, ...parts.nothing.end), ...also)
+    return joinParagraphs(changed, joinLines(...head, ...notes, held, ...avoid, ...end), ...also)
   // General advice that comes first is all that the reader may get.
   const same = fixes.filter(({ band, general }, at) => band !== 'similar' || (general && at === 0))
   const possible = fixes.filter((fix) => !same.includes(fix))

@@ -53,7 +53,7 @@ export function answerForTerminal(answer: Answer, terminal: Terminal, words = ''
   const { elsewhere, fixes, more, omitted, problem, recalled = [], receipt } = answer
   const { paint } = terminal
   const about = problem?.message ?? words
-  if (fixes.length === 0 && about === '')
+  if (fixes.length === 0 && about === '' && !answer.tests)
     return `${paint('yellow', 'no error found in this text')}\nPipe in all output of the failed command, stderr included: npm test 2>&1 | mcp-swarm resolve`
   const hints = [
     more > 0 &&

@@ -3,6 +3,7 @@ import { type ItemId, type NodeId, VISIBILITIES } from '../../common/index.ts'
 import { answerFields, GuideBody, Origin, Risk, Solution as StoredSolution, Step } from '../../knowledge/index.ts'
 import { ITEM_STATES } from '../../knowledge/trust/index.ts'
 import { Precedent } from './precedent.ts'
+import { TestVerdict } from './tests.ts'
 import { Upgrade } from './upgrade.ts'
 
 /*
@@ -201,6 +202,8 @@ const OneAnswer = z.object({
   notes: list({ kind: z.string(), text: z.string() })
     .optional()
     .describe('Findings of one line, such as the `way` that works here.'),
+  tests: z.array(TestVerdict).optional().describe('The failed tests of the output, or its diagnostics.'),
+  notLoaded: texts.optional().describe('Files whose tests did not run, because they failed to load.'),
   fixes: z.array(Fix),
   /** Further fixes that matched. */
   more: count,
@@ -219,7 +222,7 @@ export const Answer = OneAnswer.extend({
   also: z
     .array(OneAnswer.pick({ verdict: true, match: true, problem: true, fixes: true, more: true, receipt: true }))
     .optional()
-    .describe('Up to two other errors of the text that have a known fix.'),
+    .describe('Other errors of the text that have a known fix.'),
 })
 export type Answer = DeepReadonly<z.output<typeof Answer>>
 export type FailedAttempt = NonNullable<Answer['avoid']>[number]

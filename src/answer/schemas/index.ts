@@ -45,3 +45,4 @@ export type {
   WithCaller,
 } from './inputs.ts'
 export { ShareBody } from './new-item.ts'
+export type { TestVerdict } from './tests.ts'

@@ -1,3 +1,4 @@
+import type { RunHistory } from '../../capture/checks/index.ts'
 import { type ItemView, withOverwritten } from '../../knowledge/items/index.ts'
 import { problemOf } from '../../node/engine/context/index.ts'
 import { searchRepository } from '../../privacy/projects/index.ts'
@@ -20,6 +21,7 @@ export interface RemoteNodeCalls {
     body: object,
     project: string | undefined,
   ): Promise<{ readonly packages: readonly { readonly needed?: Needed | undefined }[] }>
+  runs(project: string): Promise<Pick<RunHistory, 'machines'>>
   /** Reports a failed call. The answer goes on without the team. */
   failed(error: unknown): void
 }
@@ -49,6 +51,10 @@ export function onOtherNode(node: RemoteNodeCalls, here: TeamKnowledge): TeamKno
     async item(id) {
       const item = await node.item(id).catch(() => undefined)
       return item?.newer ? undefined : item
+    },
+    async history(project) {
+      const reply = await node.runs(await project).catch(() => undefined)
+      return reply && { machines: reply.machines, self: '' }
     },
     async needed({ from, name, to }, project) {
       const reply = await node.forecast({ packages: { [name]: { from, to } } }, project).catch(() => undefined)
@@ -111,5 +117,7 @@ function combined(there: Answer, own: Answer, { limit = Infinity, strict }: Reso
   const { known = [], other = [] } = Object.groupBy(all, ({ band }) => (band === 'known' ? 'known' : 'other'))
   const fixes = [...known, ...(strict ? [] : other)].slice(0, limit)
   const [problem, also] = [own.problem ?? there.problem, there.also ?? own.also]
-  return { ...there, verdict: verdictOf(fixes), match: fixes[0]?.match ?? 'none', problem, fixes, also }
+  // Only this process can judge tests, because it sees the checkout.
+  const { notLoaded: _notLoaded, notes: _notes, tests: _tests, ...rest } = there
+  return { ...rest, verdict: verdictOf(fixes), match: fixes[0]?.match ?? 'none', problem, fixes, also }
 }

@@ -13,6 +13,7 @@ import {
   type ItemId,
   narrowest,
   orUndefined,
+  shellIn,
   shortHash,
   SwarmError,
   type Variables,
@@ -323,11 +324,18 @@ export function placeOf(
     headers: { 'mcp-swarm-environment': text },
   } = request
   // Hooks that post with curl send their variables in the body.
-  if (typeof text !== 'string')
-    return environment && { command, cwd, path: environment['PATH'] ?? '', variables: Object.keys(environment) }
+  if (typeof text !== 'string') return environment && { command, cwd, ...shellIn(environment) }
   try {
-    const { path, variables } = JSON.parse(Buffer.from(text, 'base64url').toString('utf8')) as Partial<CommandPlace>
-    return { command, cwd, path: String(path), variables: Array.isArray(variables) ? variables.map(String) : [] }
+    const { path, values, variables } = JSON.parse(
+      Buffer.from(text, 'base64url').toString('utf8'),
+    ) as Partial<CommandPlace>
+    return {
+      command,
+      cwd,
+      path: String(path),
+      values: Object(values),
+      variables: Array.isArray(variables) ? variables.map(String) : [],
+    }
   } catch {
     return undefined
   }

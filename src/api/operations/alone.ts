@@ -1,5 +1,6 @@
 import { answerFailure, answerGoal, type AnswerParts, choose } from '../../answer/index.ts'
 import type { Answer, GuideAnswer } from '../../answer/schemas/index.ts'
+import { shellIn } from '../../common/index.ts'
 import { readBody, SCHEMA } from '../http/index.ts'
 import { AskBody, questionsIn } from './ask.ts'
 import {
@@ -25,7 +26,13 @@ export interface AloneCall {
 
 async function resolve(body: ReturnType<typeof ResolveBody.parse>, call: AloneCall): Promise<Answer> {
   const input = inFolder(resolveInput(body, 'api'), call.folder)
-  return (await answerFailure({ ...input, isLocal: !call.mayQuote && !isTyped(input) }, call.parts)).answer
+  const shell =
+    call.folder === undefined
+      ? undefined
+      : { command: input.command ?? '', cwd: call.folder, ...shellIn(process.env) }
+  const place = input.command === undefined ? undefined : shell
+  return (await answerFailure({ ...input, place, shell, isLocal: !call.mayQuote && !isTyped(input) }, call.parts))
+    .answer
 }
 
 const guide = async (body: ReturnType<typeof GuideBody.parse>, { folder, parts }: AloneCall): Promise<GuideAnswer> =>

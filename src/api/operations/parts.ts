@@ -2,6 +2,7 @@ import type { z } from 'zod'
 import type { Folders } from '../../agents/folders/index.ts'
 import type { LocalParts } from '../../answer/index.ts'
 import type { Capture, Ways } from '../../capture/index.ts'
+import { Checks } from '../../capture/checks/index.ts'
 import type { Comparison } from '../../capture/comparison/index.ts'
 import type { Recorder, SentTexts } from '../../capture/recorder/index.ts'
 import type { AuditEvent, AuditFilter, AuditPage, Clock, LogLevel, Visibility } from '../../common/index.ts'
@@ -107,6 +108,7 @@ export interface NodeParts extends Pick<LocalParts, 'clones' | 'readErrors'> {
   readonly limits: Limits
   readonly traffic: Traffic
   readonly reports: Pick<Reports, 'all' | 'elsewhere' | 'errorsSharedOf' | 'stages'>
+  readonly checks: Pick<Checks, 'add' | 'history' | 'streakOf' | 'summaries' | 'summarise'>
   readonly comparison: Pick<Comparison, 'changed' | 'compare' | 'forecast' | 'solved'>
   readonly folders: Pick<Folders, 'add' | 'confirm' | 'key' | 'list' | 'remove'>
   readonly memory: MemoryPort

@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
-import { answerFailure, answerGoal, onThisNode, withEnvironment } from '../../answer/index.ts'
+import { answerFailure, answerGoal, type FailureQuestion, onThisNode, withEnvironment } from '../../answer/index.ts'
 import { ANSWER_TOKENS, GUIDE_TOKENS, guideWithinBudget, withinBudget } from '../../answer/items/index.ts'
 import { answerForAgent, brief, guideForAgent, itemForAgent, repeatForAgent } from '../../answer/render/index.ts'
 import {
@@ -264,7 +264,7 @@ export type Asking = Pick<FastifyRequest, 'caller' | 'environment' | 'headers' |
 export const countedResolve = (
   parts: Parts,
   request: Asking,
-  input: ResolveInput,
+  input: FailureQuestion,
   client?: string,
 ): Promise<Answer> =>
   parts.traffic.counted(
@@ -285,14 +285,20 @@ const countedGuide = (parts: Parts, request: Asking, input: GuideInput, client?:
   })
 
 /** Answers a question about an error, for REST, MCP and `run`. */
-export async function resolveError(parts: Parts, request: Asking, input: ResolveInput): Promise<Answer> {
+export async function resolveError(parts: Parts, request: Asking, input: FailureQuestion): Promise<Answer> {
   const asked = inFolder(input, folderOf(request))
   const where = { ...placeIn(request, asked.folder), isTyped: isTyped(input) }
   const [origin, isLocal] = await Promise.all([originOf(parts, request, where), staysHere(parts, request, input)])
   if (asked.folder !== undefined && input.via === 'mcp')
     parts.boundary.failed(asked.folder, joinLines(input.command, input.text))
   const place = placeOf(request, input.command)
-  const caller = { origin, isLocal, withValues: getsValues(request, input), trace: request.id }
+  const caller = {
+    origin,
+    isLocal,
+    withValues: getsValues(request, input),
+    trace: request.id,
+    shell: placeOf(request, ''),
+  }
   return (await answerFailure({ ...asked, ...caller, place: place && { ...place, origin } }, onThisNode(parts)))
     .answer
 }

@@ -45,20 +45,21 @@ export const runsOperations = [
       started: z.number().describe('Its start, milliseconds since 1970.'),
       exit_code: z.int(),
       output: z.string().max(INPUT_BYTES_MAX).default('').describe('Its output, if it has failed.'),
+      summary: z.string().max(INPUT_BYTES_MAX).optional().describe('The end of its output, if it has passed.'),
     }),
     reads: true,
     ...TEXT,
     answer: {
       answer: Answer.optional().describe('For a failure with an output. It is sent before the failure is recorded.'),
-      captured: z.string().optional().describe('For a success: what was saved, or the question whether to save it.'),
+      captured: z.string().optional().describe('What was saved, or the question whether to save it.'),
       draft: line(40).optional().describe('The capture to keep if the user agrees.'),
     },
-    handle: async ({ body: { command: typed, exit_code: exit, output, started }, request }, parts) => {
+    handle: async ({ body: { command: typed, exit_code: exit, output, started, summary }, request }, parts) => {
       const given = placeOf(request, typed)
       const ran = { ...ranOf(request, typed), startedAt: started, shell: given && shellOf(given) }
       const place = originOf(parts, request, placeIn(request)).then((origin) => given && { ...given, origin })
       if (exit === 0) {
-        const recording = parts.recorder.ended({ ran, result: 'passed', output, place })
+        const recording = parts.recorder.ended({ ran, result: 'passed', output, summary, place })
         const [kept, ways] = await Promise.all([recording.captured, recording.ways, recording.done])
         return { captured: joinLines(...ways.map(({ text }) => text), kept?.text) || undefined, draft: kept?.draft }
       }
@@ -66,11 +67,16 @@ export const runsOperations = [
         parts.boundary.failed(ran.cwd, joinLines(typed, output))
         const asked = { error: output, command: typed, exit_code: exit, max_fixes: FIXES, agent: AGENT }
         const input = resolveInput({ ...asked, project: await findProject(ran.cwd) }, 'api')
-        return { answer: await countedResolve(parts, request, input), problem: await parts.readErrors(input) }
+        return {
+          answer: await countedResolve(parts, request, { ...input, ran: {} }),
+          problem: await parts.readErrors(input),
+        }
       }
       const failure = output.trim() === '' ? undefined : answering()
-      parts.recorder.ended({ ran, result: 'failed', output, failure, place })
-      return { answer: (await failure)?.answer }
+      const recording = parts.recorder.ended({ ran, result: 'failed', output, failure, place })
+      const answer = (await failure)?.answer
+      const kept = answer?.tests && (await recording.captured)
+      return { answer, captured: kept?.text, draft: kept?.draft }
     },
   }),
 ]

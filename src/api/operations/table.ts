@@ -21,6 +21,7 @@ import { runsOperations } from './runs.ts'
 import { servedOperations } from './served.ts'
 import { staleOperations } from './stale.ts'
 import { swarmOperations } from './swarm.ts'
+import { testsOperations } from './tests.ts'
 import { transferOperations } from './transfer.ts'
 import { trustOperations } from './trust.ts'
 import { weekOperations } from './week.ts'
@@ -32,6 +33,7 @@ const BY_TAG = {
     ...changesOperations,
     ...hooksOperations,
     ...runsOperations,
+    ...testsOperations,
     ...trustOperations,
     ...itemsOperations,
     ...staleOperations,

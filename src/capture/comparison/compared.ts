@@ -59,7 +59,7 @@ export function differenceOf(
     const state =
       value === null
         ? `without ${name}`
-        : kind === 'variable'
+        : value === 'set'
           ? `with ${name}`
           : kind === 'file'
             ? `with ${value === to ? 'one' : 'another'} ${name}`

@@ -1,2 +1,2 @@
-export { Recorder, type Recording } from './recorder.ts'
+export { hashOfSession, Recorder, type Recording } from './recorder.ts'
 export { QUIET_AFTER, type SentAdvice, SentTexts } from './sent-texts.ts'

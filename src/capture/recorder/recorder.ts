@@ -4,7 +4,7 @@ import { relativePath } from '../../common/files/index.ts'
 import type { CommandLog, CommandResult, LoggedError } from '../../node/storage/index.ts'
 import { withoutKeys } from '../../privacy/safety/index.ts'
 import { findMainFolder, findProject, findRoot, readEditState, readHead } from '../../repository/index.ts'
-import { failedTestOf, isRecognised, type Problem } from '../../resolve/index.ts'
+import { failedTestOf, isRecognised, type Problem, readTests } from '../../resolve/index.ts'
 import {
   briefly,
   type Capture,
@@ -17,19 +17,35 @@ import {
   type WayAdvice,
   type Ways,
 } from '../index.ts'
+import {
+  Checks,
+  type EndedCheck,
+  isCheckRun,
+  type Observation,
+  observe,
+  readCode,
+  shapesOf,
+} from '../checks/index.ts'
 import type { Comparison } from '../comparison/index.ts'
-import { type CommandPlace, tagsOf } from '../runs/index.ts'
+import { type CommandPlace, plainCommand, tagsOf } from '../runs/index.ts'
+import { withoutFlaky } from './flaky.ts'
 import { type Obstacle, obstaclesIn } from './obstacles.ts'
 import type { SentTexts } from './sent-texts.ts'
 
 /** Length of a command in the log. */
 const COMMAND_CHARS = 400
+/** Commands that change nothing for the next run of a test. */
+const IDLE = /^(?:true|date|sleep \S+|git (?:status|diff|log|show)\b[^;&|>]*)$/
 
 interface RecorderParts {
   readonly log: CommandLog
-  readonly capture: Pick<Capture, 'editing' | 'failed' | 'missed' | 'passed' | 'repeats' | 'starting' | 'stepped'>
+  readonly capture: Pick<
+    Capture,
+    'editing' | 'failed' | 'flaked' | 'missed' | 'passed' | 'repaired' | 'repeats' | 'starting' | 'stepped'
+  >
   readonly ways: Pick<Ways, 'failed' | 'passed' | 'stepped'>
   readonly comparison: Pick<Comparison, 'record' | 'upgradeBefore'>
+  readonly checks: Pick<Checks, 'add' | 'stepped'>
   readonly texts: Pick<SentTexts, 'ran'>
   readonly captures: Pick<Captures, 'fixedErrors'>
   readonly clock: Clock
@@ -45,6 +61,8 @@ export interface EndedCommand {
   readonly output: string
   /** The rest of its line hides its exit code, so it has not passed if its last error is there again. */
   readonly isFiltered?: boolean
+  /** The end of its output, if only its tests are to be read in that. */
+  readonly summary?: string | undefined
   /** Its environment, if the entrance knows it. */
   readonly place?: Promise<CommandPlace | undefined>
   /** For a failure with an output: its errors, and what is known about them. */
@@ -61,8 +79,21 @@ export interface Recording {
   readonly done: Promise<unknown>
 }
 
+/** The number of a record that stays in the log, and the state of its edits. */
+interface Described {
+  readonly seq: number
+  readonly edits?: Promise<string | undefined>
+}
+
+interface CheckReading extends Pick<EndedCheck, 'problem' | 'report'> {
+  readonly place: CommandPlace | undefined
+  readonly record: Promise<Described | undefined>
+}
+
 /** The work that goes on after a command has had its turn. */
 type Readers = Partial<Pick<Recording, 'captured' | 'done' | 'ways'>> & { readonly result: CommandResult }
+
+export const hashOfSession = (session: string | undefined): string | undefined => session && shortHash(session, 12)
 
 /** Appends commands to the log, and passes them to its readers in the order in which they ran. */
 export class Recorder {
@@ -91,7 +122,7 @@ export class Recorder {
     const { capture, clock, log, warn } = this.#parts
     const ended = { ...given, ran: { ...given.ran, endedAt: clock.now() } }
     const { cwd, endedAt: at, mode, session, startedAt } = ended.ran
-    const first = { at, startedAt, result: ended.result, session: session && shortHash(session, 12) }
+    const first = { at, startedAt, result: ended.result, session: hashOfSession(session) }
     const seq = mode === 'off' ? undefined : log.append(first)
     const readers = this.#inTurn(cwd, () => this.#pass(ended, seq)).catch((error: unknown): Readers => {
       // The caller reports why the failure has no answer.
@@ -144,10 +175,17 @@ export class Recorder {
     this.#parts.texts.ran(ran, result)
     const failed = (error: unknown): undefined => void warn(error)
     const record = this.#describe(seq, { ...ended, ran, result }, failure?.problem).catch(failed)
+    const report = readTests(isTrivial(ran.command) ? '' : (ended.summary ?? output), findRoot(ran.cwd))
+    const checked = this.#check(
+      { ...ended, ran, result },
+      { place, record, report, problem: failure?.problem },
+    ).catch(warn)
     const compare = (end: Omit<Parameters<Comparison['record']>[1], 'record'>): Promise<unknown> => {
-      const compared = place && comparison.record(place, { ...end, record, isHook: ran.agent === 'hook' })
+      const compared =
+        place &&
+        comparison.record(place, { ...end, record: record.then((one) => one?.seq), isHook: ran.agent === 'hook' })
       compared?.done.catch(warn)
-      return Promise.allSettled([compared?.read, record])
+      return Promise.allSettled([compared?.read, record, checked])
     }
     if (result === 'unclear') {
       const step = { ...ran, isUnfinished: ran.isUnfinished ?? mentionsFailure(output) }
@@ -156,12 +194,21 @@ export class Recorder {
       return { result }
     }
     if (result === 'failed') {
-      const { answer, problem } = failure ?? {}
-      const item = answer?.fixes.find(({ band }) => band === 'known')?.id
-      const read =
-        answer && problem ? [ways.failed(ran, output, problem), capture.failed(ran, output, answer, problem)] : []
-      const compared = compare({ failure: { problem: answer?.problem ?? null, output }, item })
-      return { result, done: Promise.all([compared, ...read.map((one) => one.catch(warn))]) }
+      const steady = failure && withoutFlaky({ ...failure, output }, report)
+      if (failure && !steady) {
+        capture.flaked(ran)
+        return { result, done: checked }
+      }
+      const item = steady?.answer.fixes.find(({ band }) => band === 'known')?.id
+      const read = steady
+        ? [
+            ways.failed(ran, steady.output, steady.problem),
+            capture.failed(ran, steady.output, steady.answer, steady.problem),
+          ]
+        : []
+      const captured = report.isWhole ? capture.repaired(ran).catch(failed) : Promise.resolve(undefined)
+      const compared = compare({ failure: { problem: steady?.answer.problem ?? null, output }, item })
+      return { result, captured, done: Promise.all([compared, ...read.map((one) => one.catch(warn))]) }
     }
     const upgrade = place && comparison.upgradeBefore(place).catch(failed)
     const tags = upgrade?.then((one) => one && tagsOf(one.name, [one.from, one.to]))
@@ -171,12 +218,41 @@ export class Recorder {
     return { result, captured, ways: found, done: compare({ item: captured.then((kept) => kept?.item) }) }
   }
 
-  /** Adds to a record what the checkout says, or deletes it. Returns its number if it stays. */
+  /** Adds the run of a check. Any other command may be a step between two runs. */
+  async #check({ isFiltered, ran, result }: EndedCommand, { place: given, problem, record, report }: CheckReading) {
+    const { checks } = this.#parts
+    const [root, place] = [findRoot(ran.cwd), given && plainCommand(given)]
+    if (IDLE.test(ran.command)) return
+    const streak = checks.stepped(root, place?.command ?? ran.command)
+    if (!place || ran.isUnfinished || !isCheckRun(place.command, report)) return
+    const isClear = report.failed.every(({ isRetried }) => isRetried)
+    // A filter hides the exit code, so only a summary shows that tests have passed.
+    const hasPassed = isFiltered
+      ? isClear && (report.runner ? report.isWhole : result === 'passed') && result !== 'failed'
+      : result === 'passed'
+    const { endedAt: at = 0, session, startedAt = at } = ran
+    const read = async (): Promise<Observation | undefined> => {
+      const edits = (await record)?.edits
+      const code = edits && readCode(root, { edits, withWork: !hasPassed })
+      const when = { at, ms: Math.max(0, at - startedAt), streak }
+      const seen = code && (await observe({ place, report, problem, code, hasPassed, isFiltered, when }))
+      if (!seen) return undefined
+      const { origin } = place
+      const shapes = origin === undefined ? undefined : await shapesOf(root, seen.run)
+      return {
+        facts: seen.facts,
+        run: { ...seen.run, project: seen.project, origin, shapes, session: hashOfSession(session) },
+      }
+    }
+    await checks.add(read())
+  }
+
+  /** Adds to a record what the checkout says, or deletes it. */
   async #describe(
     seq: number | undefined,
     { output, ran, result }: EndedCommand,
     problem: Problem | undefined,
-  ): Promise<number | undefined> {
+  ): Promise<Described | undefined> {
     const { isRecorded, log, warn } = this.#parts
     if (seq === undefined) return undefined
     const checkout = findRoot(ran.cwd)
@@ -195,9 +271,10 @@ export class Recorder {
       head,
       errors: problem && errorsIn(problem),
     })
-    if (head !== undefined && !isTrivial(ran.command) && !ran.isLate)
-      readEditState(checkout, ran.endedAt ?? 0).then((edits) => log.amend(seq, { edits }), warn)
-    return seq
+    if (head === undefined || isTrivial(ran.command) || ran.isLate) return { seq }
+    const edits = readEditState(checkout, ran.endedAt ?? 0)
+    edits.then((state) => log.amend(seq, { edits: state }), warn)
+    return { seq, edits }
   }
 }
 

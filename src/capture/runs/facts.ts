@@ -1,7 +1,7 @@
 import { hostname } from 'node:os'
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises'
 import { anyPattern, CLIENTS } from '../../agents/clients/index.ts'
-import { shortHash } from '../../common/index.ts'
+import { shortHash, VALUED_VARIABLES } from '../../common/index.ts'
 import { relativePath } from '../../common/files/index.ts'
 import { findMainFolder, findProject, findRoot, readConfiguration, readHead } from '../../repository/index.ts'
 import {
@@ -30,6 +30,8 @@ export interface CommandPlace {
   readonly path: string
   /** Names of its environment variables. */
   readonly variables: readonly string[]
+  /** Their values, of which only those of `VALUED_VARIABLES` are read. */
+  readonly values?: Readonly<Record<string, unknown>> | undefined
   /** The project whose standing decides whether peers learn of it. */
   readonly origin?: string | undefined
 }
@@ -61,6 +63,8 @@ export interface RunKey {
 }
 export const KEY_CHARS = 20
 
+export const hashOfProject = (name: string): string => shortHash(name, KEY_CHARS)
+
 export async function readRunKey({ command, cwd }: Pick<CommandPlace, 'command' | 'cwd'>): Promise<RunKey> {
   const root = findRoot(cwd)
   // Only its machine and folder tell a repository without a remote from others.
@@ -70,7 +74,7 @@ export async function readRunKey({ command, cwd }: Pick<CommandPlace, 'command' 
   ])
   const place = [project, relativePath(root, cwd), command].join('\n')
   return {
-    project: shortHash(project, KEY_CHARS),
+    project: hashOfProject(project),
     command: shortHash(place, KEY_CHARS),
     commit: commit && shortHash(commit, KEY_CHARS),
   }
@@ -109,7 +113,7 @@ export function readFacts(
       ...named('runtime', Object.entries(versions)),
       ...named('package', [...own.take(PACKAGES_MAX), ...ofMembers.slice(0, PACKAGES_MAX)]),
       ...named('file', Object.entries(read.hashes)),
-      ...named('variable', setIn([...place.variables, ...read.variables])),
+      ...named('variable', [...setIn([...place.variables, ...read.variables]), ...valuesIn(place)]),
     }
   })
   return { files, facts }
@@ -123,6 +127,11 @@ const setIn = (names: readonly string[]): readonly (readonly [string, string])[]
     .toSorted()
     .slice(0, VARIABLES_MAX)
     .map((name) => [name, 'set'])
+
+const valuesIn = ({ values = {} }: CommandPlace): readonly (readonly [string, string])[] =>
+  VALUED_VARIABLES.flatMap((name) =>
+    /^[\w.+/-]{1,40}$/.test(String(values[name] ?? '')) ? [[name, String(values[name])]] : [],
+  )
 
 /** Returns what a user can change in a shell without a command: the names of its variables, and the value of PATH. */
 export const shellOf = ({ path, variables }: CommandPlace): ReadonlySet<string> =>

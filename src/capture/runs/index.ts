@@ -12,6 +12,7 @@ export {
   comparableFacts,
   type Facts,
   factsOfMember,
+  hashOfProject,
   KEY_CHARS,
   packagesHash,
   packagesIn,

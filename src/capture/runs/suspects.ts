@@ -170,7 +170,7 @@ export function suspectsOf(
 
 export function differenceText({ from, kind, name, to }: Difference): string {
   if (kind === 'commit') return `commit ${name.slice(0, 7)} "${to}"`
-  if (kind === 'variable') return `${name} is ${to === undefined ? 'not set' : 'set'}`
+  if (kind === 'variable') return `${name} is ${to ?? 'not set'}`
   if (from === undefined || to === undefined) return `${name} is ${to === undefined ? 'gone' : 'new'}`
   return kind === 'file' ? `${name} was changed` : `${name} ${from} → ${to}`
 }

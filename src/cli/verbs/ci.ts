@@ -3,13 +3,16 @@ import { join, resolve } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { answerForTerminal, commandText, failedText } from '../../answer/render/index.ts'
 import type { Answer, Fix } from '../../answer/schemas/index.ts'
-import { asSwarmError, firstChars, joinLines, projectName } from '../../common/index.ts'
+import { readCode } from '../../capture/checks/index.ts'
+import { asSwarmError, firstChars, joinLines, projectName, shellWord } from '../../common/index.ts'
 import { relativePath } from '../../common/files/index.ts'
-import { findProject, findRoot, removeOwnSecrets } from '../../repository/index.ts'
+import { findProject, findRoot, readProjectSettings, removeOwnSecrets } from '../../repository/index.ts'
+import { readTests } from '../../resolve/index.ts'
 import { answerAlone, postToRemote } from '../alone.ts'
 import { forgetShown, keepShown, noteOf, reportSuccess } from '../ci-outcome.ts'
 import { annotate, type Issue, postTo, reportIssues } from '../ci-report.ts'
-import { fromProblem } from '../client.ts'
+import { type Build, contribute, readReport, summarise } from '../ci-tests.ts'
+import { environmentHeader, fromProblem } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { restoreEnvironment } from '../environment.ts'
 import { explained, say, terminal, withNext } from '../print.ts'
@@ -17,23 +20,30 @@ import { runBare } from './run.ts'
 
 /** Runs a build command, and annotates its failure with the known fix. It never starts a node. */
 export async function ci(words: readonly string[], flags: Flags<'ci'>): Promise<number> {
+  // A build writes files into its checkout.
+  const [state, started] = [await readCode(findRoot(process.cwd())), Date.now()]
   const { code, isStopped, printed } = await runWithoutKey(words)
   // A build server masks its secrets in its log, but not in the output that this process reads.
-  const [command, output] = removeOwnSecrets([words.join(' '), code === 0 ? '' : printed()] as const).value
+  const [command, output] = removeOwnSecrets([words.map(shellWord).join(' '), printed()] as const).value
   const issues: Issue[] = []
+  let build: Build | undefined
   try {
     if (isStopped) return code
+    const report = flags.junit === undefined ? undefined : readReport(flags.junit, started)
+    build = { command, started, exitCode: code, output: report ?? output, code: Promise.resolve(state) }
     const note = noteOf(command, flags.cacheDir)
     if (code === 0) {
       await reportSuccess(note, postTo(flags) ?? postToRemote(flags, process.cwd()))
       return code
     }
-    if (output.trim() === '') return code
-    const answer = await resolved(output, command, code, flags)
+    const text = report !== undefined && readTests(report).failed.length > 0 ? report : output
+    if (text.trim() === '') return code
+    const answer = await resolved(text, command, code, flags)
     if (!answer) return code
     say(
       `\n${answerForTerminal(answer, terminal(process.stderr), output.trim().split('\n').at(-1), 'pipe the output into mcp-swarm resolve --limit')}`,
     )
+    summarise(answer)
     const [fix, ...others] = answer.fixes
     if (fix?.band !== 'known') return code
     issues.push(annotateFix(fix, locateError(output, answer.problem?.message)))
@@ -43,6 +53,7 @@ export async function ci(words: readonly string[], flags: Flags<'ci'>): Promise<
   } catch (error) {
     warn(error)
   } finally {
+    if (build) await share(build, flags)
     try {
       // Written even without issues, because the report of an earlier build may still be there.
       reportIssues(flags, 'mcp-swarm', issues)
@@ -51,6 +62,17 @@ export async function ci(words: readonly string[], flags: Flags<'ci'>): Promise<
     }
   }
   return code
+}
+
+/** A key that may only read is no fault, and a node that is away has been reported already. */
+async function share(build: Build, flags: Flags<'ci'>): Promise<void> {
+  const send = async (): Promise<void> => {
+    const post = postTo(flags) ?? postToRemote(flags, process.cwd())
+    const isOff =
+      process.env['MCP_SWARM_CAPTURE'] === 'off' || readProjectSettings([process.cwd()]).keptBy !== undefined
+    if (post && !isOff) await contribute(post, build)
+  }
+  await send().catch(() => {})
 }
 
 /** Runs the build without the API key, with which its tests and install scripts could write to the team's knowledge. */
@@ -113,7 +135,7 @@ async function resolved(
     project,
   }
   const local = flags.node === undefined ? postTo(flags) : undefined
-  const given = await local?.('/v1/resolve', body).catch(warn)
+  const given = await local?.('/v1/resolve', body, environmentHeader()).catch(warn)
   if (given) return given
   const { hasTeam, problem, reply } = await answerAlone('POST /v1/resolve', body, {
     ...flags,

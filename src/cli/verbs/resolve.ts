@@ -29,7 +29,7 @@ export async function resolve(words: readonly string[], flags: Flags<'resolve'>)
   // Several lines are the output of a program, and no question.
   const typed = words.some((word) => word.trim().includes('\n')) ? '' : words.join(' ')
   show(flags, answer, () => answerForTerminal(answer, terminal(), typed), searchText(answer))
-  return answer.fixes.length > 0 || answer.also ? 0 : EXIT_NOTHING_KNOWN
+  return answer.fixes.length > 0 || answer.also || answer.tests?.some(({ why }) => why) ? 0 : EXIT_NOTHING_KNOWN
 }
 
 /** Returns notes on which nodes answered, and how many changes have not been replicated or indexed yet. */

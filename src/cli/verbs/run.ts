@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { constants, existsSync } from 'node:fs'
 import { constants as os } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { answerForTerminal } from '../../answer/render/index.ts'
+import { answerForTerminal, layOutTests } from '../../answer/render/index.ts'
 import { asSwarmError, decodeConsole, shellWord } from '../../common/index.ts'
 import { answeringNode, type LocalNode, sayIfAlone } from '../client.ts'
 import type { Flags } from '../commands.ts'
@@ -47,7 +47,7 @@ export async function run(words: readonly string[], flags: Flags<'run'>): Promis
   )
   const { code, isStopped, printed } = await runBare(words, flags, watch)
   if (isStopped) return code
-  let output = code === 0 ? '' : printed()
+  let output = printed()
   const crash = CRASHES[code]
   if (crash !== undefined && !output.includes(crash)) {
     say(crash)
@@ -61,7 +61,7 @@ export async function run(words: readonly string[], flags: Flags<'run'>): Promis
     await finishCapture(node, ended, reply, flags)
   } catch (error) {
     // After a success, only a node that hangs is worth a line.
-    if (output.trim() !== '' || isTimeout(error)) note(error)
+    if ((code !== 0 && output.trim() !== '') || isTimeout(error)) note(error)
   }
   return code
 }
@@ -202,7 +202,9 @@ function forward(bytes: Buffer, to: NodeJS.WriteStream, from: NodeJS.ReadableStr
 }
 
 function printWhileRunning(answer: ErrorAnswer): void {
-  const lines = `\n${answerForTerminal({ ...answer, more: 0 }, terminal(process.stderr))}\n`.split('\n')
+  const lines = `\n${answerForTerminal({ ...answer, more: 0, tests: undefined }, terminal(process.stderr))}\n`.split(
+    '\n',
+  )
   // A terminal that `script` has put into raw mode does not return to the start of a line.
   for (const line of lines) {
     if (process.stderr.isTTY) process.stderr.write('\r')
@@ -216,6 +218,8 @@ function printFix(whole: RunAnswer, { code, command, output }: EndedRun, node: L
   const above = watch.hasShown(whole) ? '; its known fix was shown while it ran' : ''
   say(`\n${paint('red', '✗', process.stderr)} ${command} exited ${code}${above}`)
   sayIfAlone(node)
+  const tests = first === whole ? '' : layOutTests(whole)
+  if (tests) say(tests)
   if (!first) return
   // Names the last line where no error was recognised, such as "No stash entries found."
   const last = output.trim().split('\n').at(-1)

@@ -10,7 +10,7 @@ export {
   sharedMessage,
 } from './error-counts.ts'
 export { isOutdated, type QuestionRecorder, withMemory } from './question-recorder.ts'
-export { CHANGES_MAX, type NodeReport, type ReportPeers, Reports } from './reports.ts'
+export { CHANGES_MAX, type NodeReport, type ReportInput, type ReportPeers, Reports } from './reports.ts'
 export {
   add,
   BOUNDS_MS,

@@ -3,6 +3,7 @@ import { z } from 'zod'
 import type { Folders } from '../../agents/folders/index.ts'
 import { type Answer, count } from '../../answer/schemas/index.ts'
 import type { Captures } from '../../capture/index.ts'
+import { Exchange, SummaryOffer, WantedSummaries } from '../../capture/checks/index.ts'
 import { KEY_CHARS, packagesHash, type Runs, type Upgrades, withoutPackages } from '../../capture/runs/index.ts'
 import {
   ago,
@@ -56,7 +57,7 @@ const PAYLOAD_BYTES_MAX = 900_000
 
 const version = z.string().regex(/^[\w.+-]{1,60}$/)
 /** Facts by name. `Comparison` checks the names, because it knows those of this machine. */
-const facts = z.record(z.string(), z.string().regex(/^[\w.+<> -]{0,60}$/))
+const facts = z.record(z.string(), z.string().regex(/^[\w.+<> /-]{0,60}$/))
 const Kinds = z.partialRecord(z.enum(KINDS), TrafficTally)
 
 /** Input and reply of each report, by name. */
@@ -127,12 +128,15 @@ const REPORTS = {
   },
   /** Keyed hashes of the projects in which this node's user has worked. */
   workers: { input: Workers, reply: Workers },
+  /** Summaries of the runs of tests. */
+  checks: { input: SummaryOffer, reply: WantedSummaries },
   stage: { input: z.object({}), reply: z.object({ stage: z.string().max(40) }) },
 } as const
 export type ReportName = keyof typeof REPORTS
 /** Reports that a node with `questions: local` does not ask for, and its empty answers to them. */
 const UNSHARED: { readonly [Name in ReportName]?: ReportReply<Name> } = {
   asked: { agoMs: null, metMs: null, solvedMs: null },
+  checks: { wanted: [] },
   folders: { box: null },
   runs: { runs: [] },
   upgrades: { upgrades: [] },
@@ -156,6 +160,7 @@ interface ReportParts {
   readonly runs: Pick<Runs, 'of'>
   readonly upgrades: Pick<Upgrades, 'of'>
   readonly folders: Pick<Folders, 'answer'>
+  readonly exchange: Pick<Exchange, 'answer'>
   readonly colleagues: Pick<Colleagues, 'answer'>
   /** Takes the name of a project, or the folder of its clone. */
   readonly isTeam: (project: string) => boolean
@@ -217,6 +222,7 @@ export class Reports {
       }),
       folders: ({ box }) => ({ box: this.#parts.folders.answer(asker, box) }),
       workers: (theirs) => this.#parts.colleagues.answer(asker, theirs) ?? refuse(),
+      checks: (offer) => this.#parts.exchange.answer(asker, offer) ?? refuse(),
       stage: () => ({ stage: this.#parts.stage() }),
     }
     return made[name](input)

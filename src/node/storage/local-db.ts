@@ -24,6 +24,8 @@ const TABLES = {
   captures: { daysMax: 90, rowsMax: 2_000, hasText: true },
   ways: { daysMax: 365, rowsMax: 2_000, hasText: true },
   texts: { daysMax: 90, rowsMax: 5_000, hasText: true },
+  checks: { daysMax: 30, rowsMax: 10_000, hasText: true },
+  team_checks: { daysMax: 30, rowsMax: 500, hasText: true },
   upgrades: { daysMax: 365, rowsMax: 1_000 },
   errors: { daysMax: 15, rowsMax: 20_000, hasText: true },
   traffic: { daysMax: 1, rowsMax: 20_000 },
@@ -57,7 +59,7 @@ const LAYOUT: Layout = {
      );
      CREATE INDEX commands_by_key ON commands (key, result) WHERE key IS NOT NULL;
      CREATE INDEX commands_by_clone ON commands (clone) WHERE clone IS NOT NULL;
-     ${createTables('environments captures ways texts upgrades errors traffic receipts state memory_waits memory_projects')}`,
+     ${createTables('environments captures ways texts checks team_checks upgrades errors traffic receipts state memory_waits memory_projects')}`,
   ],
 }
 
@@ -90,6 +92,8 @@ export class LocalDb {
   readonly #db: Database.Database
   readonly #options: LocalOptions
   readonly #statements = new Map<string, Database.Statement<SqlValue[]>>()
+  /** Counts the erasures, after which no copy of a row may be used. */
+  erasures = 0
   #writes = 0
   #hasTrouble = false
 
@@ -164,6 +168,7 @@ export class LocalDb {
       this.#db.exec(`UPDATE commands SET command = NULL, errors = NULL, run = json_remove(run, '$.clues')
         WHERE has_erased(json_array(command, json(errors), run -> '$.clues'))`)
     })
+    this.erasures += 1
     this.emptyLog()
   }
 

@@ -82,6 +82,14 @@ export function restored(text: string): string {
   return isChanged ? lines.join('\n') : output
 }
 
+/** Returns a text without colours and controls. Unlike `clean`, it keeps the words that programs put before a line. */
+export const withoutEscapes = (text: string): string =>
+  text
+    .replaceAll(ESCAPES, '')
+    .replaceAll(LITERAL_RESET.test(text) ? LITERAL_COLOUR : /(?!)/g, '')
+    .replaceAll(/\r+\n/g, '\n')
+    .replaceAll(CONTROLS, '')
+
 const rewritten = rewriter([...TRANSLATIONS, ...DISPLAYS])
 
 /** Returns a text as a terminal in English shows it, with as many lines. */

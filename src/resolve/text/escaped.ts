@@ -163,7 +163,7 @@ const ENTITY = /&(?:#(x[\da-f]{1,4}|\d{1,5})|(amp|apos|gt|lt|nbsp|quot));/gi
 const NAMED: Readonly<Record<string, string>> = { amp: '&', apos: "'", gt: '>', lt: '<', nbsp: ' ', quot: '"' }
 
 /** Decodes the entities of HTML and XML. Those for line breaks and other control characters become spaces. */
-const withoutEntities = (text: string): string =>
+export const withoutEntities = (text: string): string =>
   text.replaceAll(ENTITY, (entity, code?: string, name = '') =>
     code === undefined ? (NAMED[name] ?? entity) : plain(String.fromCharCode(Number(`0${code}`))).trim() || ' ',
   )
@@ -187,7 +187,7 @@ export function withoutHtml(text: string): string {
   return withoutEntities(bare.replaceAll(/&(?:amp;){1,3}(?=#?\w{2,5};)/g, '&'))
 }
 
-const REPORT = /^\s*(?:<\?xml[^>]*>\s*)?<(?:testsuites?|testcase|failure)\b/
+export const REPORT = /^\s*(?:<\?xml[^>]*>\s*)?<(?:testsuites?|testcase|failure)\b/
 /** A failure or the standard error of a test, with its attributes and its text; or anything else up to the next one. */
 const REPORT_PART =
   /<(?:failure|error|system-err)((?:\s+[\w:]+="[^"<]*"){0,20})\s*\/?>(?:\s*<!\[CDATA\[([^]*?)(?:\]\]>|$)|([^<]*))|[^]+?(?=<failure|<error|<system-err|$)/g

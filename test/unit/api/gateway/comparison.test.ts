@@ -48,6 +48,7 @@ test('machines that share their questions compare their runs; others neither ask
       runs,
       upgrades,
       folders: { answer: () => null },
+      exchange: { answer: () => undefined },
       colleagues: { answer: () => undefined },
       isTeam: (project) => project === 'shop',
       log: () => [],

@@ -65,6 +65,7 @@ function reportingNodes() {
       runs: { of: () => [] },
       upgrades: { of: () => [] },
       folders: { answer: () => null },
+      exchange: { answer: () => undefined },
       colleagues: { answer: () => undefined },
       isTeam: (project: string) => project === 'shop',
       captures: { repairs: () => ({ known: [], own: [] }) },

@@ -158,7 +158,7 @@ test('a note is shown with the fix after it, once', async (t) => {
   const fail = async (): Promise<string> => (await app.inject({ method: 'POST', url: '/v1/hooks', payload })).body
   const first = await fail()
   assert.match(first, /KNOWN NOTE.*seen on staging.*KNOWN FIX.*npm install left-pad/)
-  assert.doesNotMatch(first, /report_outcome/, 'the result of the fix would count for the note')
+  assert.match(first, /report_outcome with r_1 and k_1/, 'the result of the fix must not count for the note')
   assert.equal(await fail(), '{}')
 })
 
