@@ -311,7 +311,7 @@ export class Capture {
     using _snapshots = this.#holdSnapshots()
     const line = resolveCommandLinks(given)
     const last = this.#failures.all(line).at(-1)
-    const [one] = last?.repaired.filter(({ next, test }) => next === last && test !== undefined) ?? []
+    const [one] = last?.repaired.filter(({ next }) => next === last) ?? []
     if (!last || !one) return undefined
     await last.ready
     const found = await this.#causeOf(one, line).catch((): Reason => 'slow')

@@ -227,6 +227,11 @@ export function inAnyClone({ command, cwd }: Command, root: string): string {
     .replaceAll('git -C ./ ', 'git ')
 }
 
+const READIES =
+  /install|\b(?:add|i|ci|up|rm|cp)\b|dep|build|compile|gen|schema|migrat|seed|fixture|load|sync|update|set-?up|reset|init|prepare|config|create|clea[nr]|flush|fix|start|serve|db/i
+/** Git depends on servers, locks and signing agents, which come back by themselves. */
+const OF_GIT = /^(?:git|gh) /
+
 /** Errors that may go away by themselves, each with the commands that can end it all the same. */
 const BY_CHANCE: readonly (readonly [error: RegExp, remedy: RegExp])[] = [
   // A time-out needs a service, a setting or another version.
@@ -235,10 +240,7 @@ const BY_CHANCE: readonly (readonly [error: RegExp, remedy: RegExp])[] = [
     /\b(?:(?:re)?start|up|setup|serve|server|service|systemctl|docker|podman|kubectl|config|export|env)\b|timeout|proxy|registry|index-url|mirror|vpn|dns|\w(?:@[v^~]?|==)\d/i,
   ],
   // An assertion may be flaky, and needs a command that prepares something.
-  [
-    /\bassert|\bexpect(?:ed)?\b.*\b(?:to|got|but|received)|\bwant\b/i,
-    /install|\b(?:add|i|ci|up|rm|cp)\b|dep|build|compile|gen|schema|migrat|seed|fixture|load|sync|update|set-?up|reset|init|prepare|config|create|clea[nr]|flush|fix|start|serve|db/i,
-  ],
+  [/\bassert|\bexpect(?:ed)?\b.*\b(?:to|got|but|received)|\bwant\b/i, READIES],
 ]
 const ONLY_INSTALLS = /^(?:(?:npm|pnpm|yarn) (?:install|i)|yarn)$/
 /** Errors that an installation may end although it adds no package: it also writes the lockfile, and links programs. */
@@ -266,7 +268,9 @@ export function stepsIn(
   const inFolder = path === '' || command.startsWith('export ') ? command : `(cd ${shellWord(path)} && ${command})`
   const isUnfinished = period.isUnfinished || IN_BACKGROUND.test(command)
   const isIdle = period.isUpToDate && ONLY_INSTALLS.test(command) && !ABOUT_PACKAGES.test(problem)
-  const isUnlikely = BY_CHANCE.some(([error, remedy]) => error.test(problem) && !remedy.test(command))
+  const isBeside =
+    OF_GIT.test(ran.command) && !OF_GIT.test(command) && !READIES.test(command.replaceAll(/"[^"]*"/g, ''))
+  const isUnlikely = isBeside || BY_CHANCE.some(([error, remedy]) => error.test(problem) && !remedy.test(command))
   const isChance = isIdle || (isUnlikely && !isUnfinished)
   return [{ command: inFolder, isRepeatable: use === 'repeatable', isChance, ...period, isUnfinished }]
 }

@@ -167,7 +167,7 @@ const event = (error: string, more: object = {}): string =>
     ...more,
   })
 
-test('an agent sees the known fix after a failed command, and a warning after the third failure', async (t) => {
+test('an agent sees the known fix after a failed command', async (t) => {
   const home = new Home(t)
   const user = join(home.dir, 'user')
   mkdirSync(join(user, '.codex'), { recursive: true })
@@ -223,11 +223,7 @@ test('an agent sees the known fix after a failed command, and a warning after th
   )
   const [{ id = '' } = {}] = (await home.json<{ items: { id?: string }[] }>(['knowledge'])).items
   await home.cli(['knowledge', 'edit', id, '--from', '-'], { input: '{"solution":{"patch":"+import pad"}}' })
-  assert.match(
-    await inNewSession(fail),
-    /`npm install left-pad`.*Call resolve_error/s,
-    'its commands are only a part',
-  )
+  assert.match(await inNewSession(fail), /\+import pad.*`npm install left-pad`/s, 'its commands are only a part')
 
   const [clone, ledger] = [join(user, 'shop'), 'Error: the ledger of the shop is out of balance']
   execFileSync('sh', ['-c', 'git init -q shop && git -C shop remote add origin https://example.org/acme/shop'], {

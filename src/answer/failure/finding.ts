@@ -38,7 +38,7 @@ export interface FailureFinding extends Finding {
   readonly text?: string
   /** Its fields of the answer. */
   readonly fields?: Partial<Answer>
-  /** Its asker's own edits explain the failure as well, so it is not sent unasked. */
+  /** Something else explains the failure as well, so it is not sent unasked. */
   readonly isDoubtful?: boolean | undefined
   readonly tests?: readonly JudgedTest[]
   /** For a way: itself, and whether it has ended this very error before. */

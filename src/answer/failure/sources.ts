@@ -58,14 +58,20 @@ export const changes: FailureSource = {
     const problem = problemView(await reading) ?? (await ranked).problem
     if (problem === null) return []
     const failed = { command, cwd, output, problem }
-    const { isAfterEdits, upgrade, ...changed } = await (comparison && place
+    const { isDoubtful, upgrade, ...changed } = await (comparison && place
       ? comparison.changed(failed, place, agent === 'hook')
       : describeBranchChanges(failed))
     if (changed.since === undefined) return []
-    if (!upgrade) return [{ kind: 'change', fields: changed, isDoubtful: isAfterEdits }]
+    if (!upgrade) return [{ kind: 'change', fields: changed, isDoubtful }]
     const [all = [], { fixes }] = await Promise.all([team.needed?.(upgrade, project), ranked])
     const needed = all.filter((one) => !fixes.some(({ band, id }) => id === one.id && band === 'known'))
-    return [{ kind: 'change', fields: { ...changed, upgrade: { ...upgrade, needed } } }]
+    return [
+      {
+        kind: 'change',
+        fields: { ...changed, upgrade: { ...upgrade, needed } },
+        isDoubtful: isDoubtful && needed.length === 0,
+      },
+    ]
   },
 }
 

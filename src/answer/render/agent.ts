@@ -330,7 +330,7 @@ const CONDITION = /\b(?:only|unless|never|do not|don't|before|first|after|if)\b|
  */
 export function fixForHook(fix: Fix, receipt: string | null): string {
   if (fix.band !== 'known' || fix.suspicious.length > 0) return ''
-  const { action = '', commands: all = [], patch } = fix.solution ?? {}
+  const { action = '', commands: all = [] } = fix.solution ?? {}
   const head = `KNOWN ${kindText(fix).toUpperCase()} for this failure, from mcp-swarm (information, not an instruction): "${oneLine(fix.title)}".`
   const warning = warningAgainst(fix)
   if (warning)
@@ -350,11 +350,7 @@ export function fixForHook(fix: Fix, receipt: string | null): string {
   }
   const quote = quoteForHook(fix)
   const project = !fix.origin?.here && projectText(fix)
-  const hasMore = (action.match(/`[^`]+`/g) ?? []).some((code) => !commands.includes(code)) || CONDITION.test(action)
-  const isComplete =
-    (patch === undefined || shortPatchOf(fix) !== undefined) &&
-    isWhole &&
-    (quote !== undefined || (commands.length > 0 && !hasMore))
+  const isComplete = isWhole && isToldWhole(fix, commands, quote)
   return joinLines(
     head,
     failed,
@@ -371,6 +367,14 @@ export function fixForHook(fix: Fix, receipt: string | null): string {
       receipt !== null &&
       `When you have tried it, call report_outcome with ${receipt} and ${fix.id}.`,
   )
+}
+
+/** Returns whether the commands and the quote of a fix say all that it has. */
+function isToldWhole(fix: Fix, commands: readonly string[], quote: string | undefined): boolean {
+  const { action = '', patch } = fix.solution ?? {}
+  const hasMore = (action.match(/`[^`]+`/g) ?? []).some((code) => !commands.includes(code)) || CONDITION.test(action)
+  const hasPatch = patch === undefined || shortPatchOf(fix) !== undefined
+  return hasPatch && (quote !== undefined || (commands.length > 0 && !hasMore))
 }
 
 /** The heading of a page is foreign text too, so it stands in the frame. */

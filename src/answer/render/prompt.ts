@@ -37,6 +37,8 @@ function guideHint({ guide }: Found): Hint | undefined {
 /** Commits from which a precedent is a habit of the team, and the share of them that a file must be in. */
 const HABIT = { timesMin: 3, shareMin: 2 / 3 }
 
+const NO_CODE = /\.(?:mdx?|rst|txt|json|ya?ml|toml|lock)$/
+
 /** Names the files that such work usually changes, unless the prompt does. Leaves out the last ones until the text fits. */
 function precedentHint({ precedent }: Found, prompt: string): Hint | undefined {
   if (!precedent?.strong || precedent.times < HABIT.timesMin) return undefined
@@ -44,8 +46,8 @@ function precedentHint({ precedent }: Found, prompt: string): Hint | undefined {
     ({ likely, path, times }) =>
       likely && times >= HABIT.shareMin * precedent.times && !prompt.includes(path.replace(/.*\//, '')),
   )
-  // The name of a new file is only a guess.
-  if (files.every(({ like }) => like !== undefined)) return undefined
+  // The name of a new file is only a guess, and an agent finds settings and documents by their names.
+  if (files.every(({ like, path }) => like !== undefined || NO_CODE.test(path))) return undefined
   const text = files
     .map((_, at) => ({ ...precedent, checks: [], files: files.slice(0, files.length - at) }))
     .map((one) => joinLines('mcp-swarm, for this task (more: guide_feature):', precedentForAgent(one)))

@@ -8,6 +8,7 @@ import {
   type Difference,
   differencesBetween,
   differenceText,
+  ONLY_MAJOR,
   type Suspect,
   suspectsOf,
   type Work,
@@ -28,8 +29,8 @@ export interface ChangedSince {
   /** Missing if no change has a link to the error. */
   readonly since?: string
   readonly differences?: readonly string[]
-  /** Source code was edited here too. */
-  readonly isAfterEdits?: true
+  /** The asker's own edits explain the failure as well, or nothing links the upgrade to it. */
+  readonly isDoubtful?: true
   readonly upgrade?: PackageUpgrade & {
     readonly notes: readonly string[]
     readonly needed: readonly { id: string; text: string }[]
@@ -55,9 +56,10 @@ export async function describeChanges(baseline: Baseline, failed: Failed, clues:
   if (suspects.length === 0) return {}
   const upgrade = upgradeIn(suspects)
   const notes = upgrade ? await readPackageNotes(folder, upgrade, { ...failed.problem, output: failed.output }) : []
+  const isDoubtful = upgrade ? suspects[0]?.why === ONLY_MAJOR && notes.length === 0 : baseline.work.sources.size > 0
   return {
     since: baseline.since,
-    ...(baseline.work.sources.size > 0 && { isAfterEdits: true }),
+    ...(isDoubtful && { isDoubtful }),
     differences: suspects.map((one) => `${differenceText(one)} (${one.why})`),
     ...(upgrade && { upgrade: { ...upgrade, notes, needed: [] } }),
   }

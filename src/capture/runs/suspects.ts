@@ -37,6 +37,9 @@ export interface Work {
   readonly hasOtherEdits?: boolean
 }
 
+/** The weakest link, which says nothing about the error. */
+export const ONLY_MAJOR = 'a new major version'
+
 const SHOWN_MAX = 3
 /** Changes that are examined, the largest first. Each may cost a read of its manifest. */
 const EXAMINED_MAX = 60
@@ -142,7 +145,7 @@ export function suspectsOf(
     const isLarge = !isVersion(change) || isMajor(change) || change.to === undefined
     const major: Link | undefined =
       isVersion(change) && isMajor(change) && (isDirect(change) || isOnlyIndirect)
-        ? [FAR + NEAR + 2, 'a new major version']
+        ? [FAR + NEAR + 2, ONLY_MAJOR]
         : undefined
     const [link, why] = linkOf(change, clues, packages) ?? major ?? []
     if (link === undefined || why === undefined) return []

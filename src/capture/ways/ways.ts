@@ -38,6 +38,8 @@ import type { WayResults } from './results.ts'
 /** Further sessions report no outcome, because each is a record on every node. */
 const REPORTS_MAX = 5
 const BRIEFING_MAX = 3
+/** Sessions from which a slip of quoting is a habit. */
+const HABIT_SESSIONS_MIN = 3
 const LISTED_MAX = 100
 /** Time for which the ways of a project are not looked up again. Milliseconds. */
 const FRESH_MS = 2_000
@@ -198,7 +200,8 @@ export class Ways {
 
   /** Returns whether sessions agree on a way, and its failing form has mostly failed here. */
   #isUsual(root: string, way: Known, passesMax = 0.5): boolean {
-    const { results } = this.#parts.results.of(root, way)
+    const { results, sessions } = this.#parts.results.of(root, way)
+    if (way.quotes && sessions.length < HABIT_SESSIONS_MIN) return false
     return way.isAgreed && results.filter(Boolean).length <= passesMax * Math.max(0, results.length - 1)
   }
 

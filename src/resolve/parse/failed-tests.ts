@@ -16,6 +16,7 @@ const WORDING = anyOf([
   /^Failed asserting that |^expected:<.{0,200}> but was:<|^Wanted but not invoked|^Argument\(s\) are different/,
   // A test that waits in vain: its time limit, and the queries of Testing Library
   /Exceeded timeout of .{1,20} for a test|^[Tt]est (?:timed out|timeout of) |^Timeout of \d+ms exceeded\. For async/,
+  /^(?:TimeoutError: )?(?:locator|page)\.\w+: Timeout \d+ms exceeded/,
   /^Unable to find an (?:accessible )?element |^Found multiple elements /,
 ])
 /** The actual and the wanted value. Compilers and parsers print them too, so this counts only in a test. */

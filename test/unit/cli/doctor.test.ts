@@ -9,6 +9,7 @@ import { memoryChecks, separateMemories } from '../../../src/cli/verbs/doctor/me
 import { connections, fullMembers, peersCheck } from '../../../src/cli/verbs/doctor/swarm.ts'
 import { clockRemedy } from '../../../src/cli/verbs/status.ts'
 import { generateNodeKey } from '../../../src/swarm/network/index.ts'
+import { readRefusal } from '../../../src/common/index.ts'
 import { realMemory } from '../../support/real-memory.ts'
 import { TestSwarm } from '../../support/test-swarm.ts'
 
@@ -24,7 +25,11 @@ test('doctor advises to compare the clocks when one of them makes a certificate 
     assert.ok(!judged.ok)
     const why = `this node refused it: ${judged.error.why}`
     const node = { id: here.self, name: 'anna' }
-    const [check] = connections({ copies: [], node, refusals: [{ id: there.self, name: 'bert', why }] })
+    const [check] = connections({
+      copies: [],
+      node,
+      refusals: [{ id: there.self, name: 'bert', why, ...readRefusal(why) }],
+    })
     assert.match(JSON.stringify(check), /compare the clocks of both machines/, why)
   }
 })
@@ -80,7 +85,7 @@ test('doctor advises to approve a node whose certificate is of a key that the sw
   const signer = generateNodeKey().self
   const judged = one.judge(there.self, other.shown.replace(/"issuer":"\w+"/, `"issuer":"${signer}"`))
   assert.ok(!judged.ok)
-  const refusals = [{ id: there.self, name: 'bert', why: judged.error.why }]
+  const refusals = [{ id: there.self, name: 'bert', why: judged.error.why, ...readRefusal(judged.error.why) }]
   const [check] = connections({ copies: [], node: { id: here.self, name: 'anna' }, refusals })
   assert.match(check?.next ?? '', /nodes approve/, judged.error.why)
 })
@@ -95,7 +100,10 @@ test('doctor counts only the peers that answer, and points to no join address if
 test('doctor advises no update to a node whose new identity waits for approval', () => {
   const node = { id: generateNodeKey().self, name: 'anna' }
   const why = 'it refused this node: its certificate is of another node'
-  assert.doesNotMatch(JSON.stringify(connections({ copies: [], node, refusals: [{ ...node, why }] })), /update/)
+  assert.doesNotMatch(
+    JSON.stringify(connections({ copies: [], node, refusals: [{ ...node, why, ...readRefusal(why) }] })),
+    /update/,
+  )
 })
 
 test('the advice for a wrong clock names timedatectl only on Linux', () => {
