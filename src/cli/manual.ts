@@ -65,7 +65,7 @@ flaky    mail.test.js > sends in time
 
 It compares the system, versions of runtimes and of the lockfile's packages, hashes of configuration files, names of environment variables, and the values of TZ, LANG, CI and NODE_ENV. Machines that fail with another error are left out. Other machines are asked only in a team project, and do not answer a guest.
 
-A difference is named if it has a link to the error, or if it alone separates at least two failing machines from two passing ones. Nothing is recorded with "capture: off", and "questions: local" compares this machine's own runs only.
+A difference is named if it has a link to the error, or if it alone separates at least two failing machines from two passing ones. Otherwise those four values are named if they differ on the same commit. Nothing is recorded with "capture: off", and "questions: local" compares this machine's own runs only.
 $ mcp-swarm compare -- npm test
 npm test fails on 2 machines and passes on 3
   fails on 2 machines with node 24.3.0, passes on 3 machines with node 24.2.0`,

@@ -23,11 +23,13 @@ export const teamFixes: FailureSource = {
 export const builtInFixes: FailureSource = {
   name: 'the built-in fixes',
   isNeeded: true,
-  async find({ problem, question: { folder, text: goal = '' }, ranked }) {
-    // A printed error shows its own stack.
-    const stack = folder !== undefined && (await problem).detail.typed.length > 0 ? await readStack(folder) : []
+  async find({ problem, question: { folder, text = '' }, ranked }) {
+    // A printed error shows its own stack, which need not be the project's.
+    const { detail, primary } = await problem
+    const goal = detail.typed.length > 0 ? text : primary?.language && `${primary.tool} ${primary.language}`
+    const stack = folder !== undefined && goal ? await readStack(folder) : []
     const fits = ({ band, title }: Fix): boolean =>
-      band === 'known' || stack.length === 0 || !isForOtherStack(title, readGoal({ goal, stack }))
+      band === 'known' || stack.length === 0 || !isForOtherStack(title, readGoal({ goal: goal ?? '', stack }))
     return fixesIn(await ranked, (fix) => (fix.starter && fits(fix) ? 'built-in' : undefined))
   },
 }

@@ -4,6 +4,8 @@ import type { Answer, TestVerdict } from '../schemas/index.ts'
 /* Lays out the verdicts of failed tests. */
 
 const ROWS_MAX = 8
+/** Rows with one excuse. */
+const EXCUSED_MAX = 2
 const NAME_CHARS = 60
 const MESSAGE_CHARS = 80
 const HOOK_TOKENS = 80
@@ -19,15 +21,11 @@ function shortName({ name }: TestVerdict, max: number): string {
 }
 
 function headOf(tests: readonly TestVerdict[]): string {
-  const [fresh, open] = [tests.filter(({ verdict }) => verdict === 'new'), tests.filter(({ excused }) => !excused)]
-  const unknown = open.length - fresh.length
-  return [
-    counted(tests.length, 'failure'),
-    fresh.length > 0 && `${fresh.length} new`,
-    unknown > 0 && unknown < tests.length && `${unknown} that earlier runs do not explain`,
-  ]
-    .filter(Boolean)
-    .join(', ')
+  const counts = ORDER.flatMap((verdict) => {
+    const { length } = tests.filter((one) => one.verdict === verdict)
+    return length > 0 ? `${length} ${verdict}` : []
+  })
+  return `${counted(tests.length, 'failure')}${counts.length > 1 ? ` (${counts.join(', ')})` : ''}`
 }
 
 /** Returns a row for each failed test, those that the reader has to look at first. Without any verdict it only repeats the output. */
@@ -47,11 +45,19 @@ export function layOutTests(
         : undefined
     return same.slice(0, 1).map((one) => ({ ...one, job }))
   })
-  const shown = rows.toSorted((a, b) => rank(a) - rank(b)).slice(0, ROWS_MAX)
+  const alike = Map.groupBy(
+    rows.toSorted((a, b) => rank(a) - rank(b)),
+    ({ verdict, why }) => why ?? verdict,
+  )
+  const each = Math.ceil(ROWS_MAX / alike.size)
+  const shown = [...alike.values()]
+    .flatMap((same) => same.slice(0, same[0]?.excused ? Math.min(each, EXCUSED_MAX) : each))
+    .slice(0, ROWS_MAX + 1)
   const width = Math.max(...shown.map((one) => shortName(one, NAME_CHARS).length))
-  const rowOf = (one: TestVerdict): string => {
-    const error = one.message.endsWith(' of it') ? '' : firstChars(one.message, MESSAGE_CHARS)
-    const words = one.job !== undefined && !one.excused ? [error, one.why] : [one.why ?? error]
+  const rowOf = (one: TestVerdict, at: number, all: readonly TestVerdict[]): string => {
+    const error = firstChars(one.message, MESSAGE_CHARS)
+    const why = one.why && one.why === all[at - 1]?.why ? 'the same' : one.why
+    const words = one.job !== undefined && !one.excused ? [error, why === one.why && why] : [why ?? error]
     return `  ${one.verdict.padEnd(7)} ${shortName(one, NAME_CHARS).padEnd(width)}  ${oneLine(words.filter(Boolean).join('; '))}`.trimEnd()
   }
   return joinLines(
@@ -66,11 +72,16 @@ export function layOutTests(
 export function testsForHook({ notLoaded = [], tests = [] }: Pick<Answer, 'notLoaded' | 'tests'>): string {
   const excused = tests.filter((one) => one.excused)
   const groups = [...Map.groupBy(excused, ({ verdict, why }) => `${verdict === 'flaky' ? 'flaky, ' : ''}${why}`)]
-  const written = (count: number, names: number, chars: number): string => {
+  const written = (count: number, names: number, isBrief = false): string => {
     const told = groups.slice(0, count)
     const lines = told.map(([why, same]) => {
-      const listed = same.slice(0, names).map((one) => `\`${shortName(one, chars)}\``)
-      return `${listed.join(', ')}${same.length > names ? ` and ${same.length - names} more` : ''}: ${oneLine(why)}.`
+      const listed = same
+        .slice(0, names)
+        .map(
+          (one) =>
+            `\`${shortName(isBrief ? { ...one, name: one.name.replace(/.*(?: > |::)/, '') } : one, isBrief ? 32 : 50)}\``,
+        )
+      return `${listed.join(', ')}${same.length > names ? ` and ${same.length - names} more` : ''}: ${oneLine(isBrief ? why.replaceAll(/ \([^()]* ago\)| on unchanged code/g, '') : why)}.`
     })
     const rest = tests.length + notLoaded.length - told.flatMap(([, same]) => same).length
     return joinLines(
@@ -78,6 +89,6 @@ export function testsForHook({ notLoaded = [], tests = [] }: Pick<Answer, 'notLo
       rest > 0 && `This does not cover ${counted(rest, 'other failure')}.`,
     )
   }
-  const forms = [3, 2, 1].flatMap((count) => [written(count, 3, 50), written(count, 1, 50), written(count, 1, 28)])
+  const forms = [3, 2, 1].flatMap((count) => [written(count, 3), written(count, 1), written(count, 1, true)])
   return excused.length === 0 ? '' : (forms.find((text) => tokenBound(text) <= HOOK_TOKENS) ?? forms.at(-1) ?? '')
 }

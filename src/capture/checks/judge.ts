@@ -3,10 +3,10 @@ import { ago, counted, firstChars, HOUR_MS, lazily } from '../../common/index.ts
 import { inbound } from '../../privacy/safety/index.ts'
 import { findRoot, type NamedCommit, readLineage, readMoves } from '../../repository/index.ts'
 import type { FailedTest, TestReport } from '../../resolve/index.ts'
-import { type CommandPlace, differencesBetween, type Facts, readFacts } from '../runs/index.ts'
+import { type CommandPlace, type Difference, differencesBetween, type Facts, readFacts } from '../runs/index.ts'
 import { hashOfFacts, readCode, resultOf, sharedFactsOf, VERSIONS_MS_MAX } from './observe.ts'
 import { FAILED_MAX, type MachineRuns } from './run.ts'
-import { type Ancestry, evidenceFor, type TestFinding, findingFor, flakesFor, type Sighting } from './verdicts.ts'
+import { type Ancestry, evidenceFor, findingFor, flakesFor, type Sighting, type TestFinding } from './verdicts.ts'
 
 /* Reads the asker's checkout for the verdicts of an output, and words them. */
 
@@ -47,6 +47,7 @@ const VERDICTS = {
   flaky: 'flaky',
   here: 'here',
   'same-code': 'unknown',
+  steady: 'unknown',
   new: 'new',
   'own-commit': 'new',
   before: 'before',
@@ -77,13 +78,16 @@ export async function judge(
   const asked = { ...result, ...code, at, ms: 0, environment: hashOfFacts(facts ?? {}), streak, machine }
   const ancestry = lazily(() => readAncestry(root, code.base ?? code.head, question.since ?? at - WORKING_MS))
   const flakes = flakesFor(asked, machines)
+  const isOtherSetup = (one: Sighting): boolean =>
+    facts !== undefined && differencesFrom(one, facts).valued.length > 0
   const judged = tests.map(async (test, place): Promise<JudgedTest> => {
     const sightings = place < FAILED_MAX ? evidence.sightings(test) : []
-    const found = await findingFor(test, { asked, ancestry, flakes, sightings })
+    const found = await findingFor(test, { asked, ancestry, flakes, isOtherSetup, sightings })
     if (!('seen' in found)) return unjudged(test)
     const { of, run } = found.seen
-    const excused = VERDICTS[found.is] !== 'new' && found.is !== 'same-code'
-    const differences = found.is === 'here' && facts ? differencesFrom(found.seen, facts) : undefined
+    const excused = ['flaky', 'here', 'before', 'elsewhere'].includes(found.is)
+    const differences =
+      found.is === 'here' && facts ? Object.values(differencesFrom(found.seen, facts)).flat() : undefined
     return {
       ...unjudged(test),
       verdict: VERDICTS[found.is],
@@ -112,23 +116,24 @@ async function readAncestry(root: string, base: string, since: number): Promise<
 }
 
 /** Returns what differs from a machine on which a test passes: values first, and then variables that only one has. */
-function differencesFrom({ of, run }: Sighting, facts: Facts): readonly string[] {
+function differencesFrom({ of, run }: Sighting, facts: Facts): Record<'valued' | 'named', readonly string[]> {
   const there = of.environments[run.environment]
   const all = there ? differencesBetween(there, sharedFactsOf(facts)) : []
-  const shown = all.filter(({ from, kind, to }) => kind === 'variable' || (from !== undefined && to !== undefined))
-  const { named = [], valued = [] } = Object.groupBy(shown, ({ from, to }) =>
-    (from ?? to) === 'set' ? 'named' : 'valued',
-  )
-  const isOneSided = ({ from, to }: (typeof all)[number]): number => Number(from === undefined || to === undefined)
-  return [...valued.toSorted((a, b) => isOneSided(a) - isOneSided(b)), ...named].map(
-    ({ from = 'unset', name, to = 'unset' }) => `${name} ${to} (there ${from})`,
-  )
+  const { both = [], one = [] } = Object.groupBy(all, ({ from, to }) => (from && to ? 'both' : 'one'))
+  // A runtime that is missing on one side may only have been slow to say its version.
+  const variables = one.filter(({ kind }) => kind === 'variable')
+  const isNamed = ({ from, to }: Difference): boolean => (from ?? to) === 'set'
+  const textOf = ({ from = 'unset', name, to = 'unset' }: Difference): string => `${name} ${to} (there ${from})`
+  return {
+    valued: [...both, ...variables.filter((each) => !isNamed(each))].map(textOf),
+    named: variables.filter(isNamed).map(textOf),
+  }
 }
 
 const short = (commit: string): string => commit.slice(0, 7)
 
 const whoSaw = ({ of, run }: Sighting, self: string, now: number): string =>
-  `(${of.machine === self ? 'this machine' : of.by}, ${ago(now - run.at)} ago)`
+  run.at === now ? '(this run)' : `(${of.machine === self ? 'this machine' : of.by}, ${ago(now - run.at)} ago)`
 
 function named(commits: readonly NamedCommit[]): string {
   const [newest, oldest] = [commits[0], commits.at(-1)]
@@ -147,7 +152,7 @@ function wordsFor(
   const [by, commit] = [who(found.seen), short(found.seen.run.head)]
   switch (found.is) {
     case 'flaky':
-      return `failed ${found.failed} of ${found.of} times on unchanged code ${by}`
+      return `failed ${found.failed} of ${found.of} times on unchanged code ${by}`.replace(' (this run)', '')
     case 'here': {
       const more = differences.length > DIFFERENCES_MAX ? `, and ${differences.length - DIFFERENCES_MAX} more` : ''
       const listed =
@@ -156,6 +161,8 @@ function wordsFor(
     }
     case 'same-code':
       return `passed on this very code ${by}`
+    case 'steady':
+      return `fails every time on your code; at ${commit} only sometimes ${by}`
     case 'new':
       return `passed at ${commit}, before your edits`
     case 'own-commit':

@@ -33,14 +33,17 @@ export function troublesIn(machines: readonly MachineRuns[]): readonly Trouble[]
     all.filter(({ base, edits, head }) => edits === '' && head === base),
     ({ key }) => key,
   )
+  // A colleague may run an old commit late, so commits are in the order of their first runs.
+  const firstRuns = new Map(all.toReversed().map(({ at, head }) => [head, at]))
+  const ageOf = ({ head }: CheckRun): number => firstRuns.get(head) ?? 0
   const troubles = [...failures].flatMap(([id, own]): Trouble | [] => {
     const flaky = flakes.get(id) ?? []
     const passes = [...Map.groupBy(own, ({ run }) => run.key)].flatMap(([key, [one]]) =>
       (onMain.get(key) ?? []).filter((run) => showsPass(run, id, one?.run.runner ?? '')),
     )
-    const passedAt = Math.max(0, ...passes.map(({ at }) => at))
+    const passedAt = Math.max(0, ...passes.map(ageOf))
     const broken = own.flatMap(({ run }) =>
-      run.at > passedAt && run.edits === '' && run.head === run.base ? run : [],
+      ageOf(run) > passedAt && run.edits === '' && run.head === run.base ? run : [],
     )
     const failed = (flaky.length > 0 ? flaky.flatMap((one) => one.failures) : broken).sort(byTime)
     const [first, last] = [failed[0], own.at(-1)]

@@ -27,7 +27,7 @@ export interface Ancestry extends Lineage {
 export type TestFinding =
   | { readonly is: 'nothing' | 'retried' }
   | { readonly is: 'flaky'; readonly seen: Sighting; readonly failed: number; readonly of: number }
-  | { readonly is: 'here' | 'same-code' | 'new'; readonly seen: Sighting }
+  | { readonly is: 'here' | 'same-code' | 'steady' | 'new'; readonly seen: Sighting }
   | { readonly is: 'own-commit'; readonly seen: Sighting; readonly commits: readonly NamedCommit[] }
   | {
       readonly is: 'before'
@@ -103,6 +103,8 @@ export interface Case {
   readonly asked: AskedRun
   readonly sightings: readonly Sighting[]
   readonly flakes: readonly (Flake & { readonly of: MachineRuns })[]
+  /** Returns true for a run with other versions or values of variables, which counts like one on another machine. */
+  readonly isOtherSetup?: (one: Sighting) => boolean
   /** Called only if a commit has to be named. */
   readonly ancestry: () => Promise<Ancestry>
 }
@@ -114,7 +116,7 @@ export async function findingFor(test: Test, given: Case): Promise<TestFinding> 
     edits !== undefined && edits === asked.edits && head === asked.head
   const { own = [], others = [] } = Object.groupBy(
     sightings.filter(({ run }) => isSameCode(run)),
-    ({ of }) => (of.machine === asked.machine ? 'own' : 'others'),
+    (one) => (one.of.machine === asked.machine && !given.isOtherSetup?.(one) ? 'own' : 'others'),
   )
   // A run that gave up early has fewer tests.
   const isProof = (one: Sighting): boolean =>
@@ -127,7 +129,8 @@ export async function findingFor(test: Test, given: Case): Promise<TestFinding> 
   const [last] = flakes
     .flatMap(({ failures, of }) => failures.map((run) => ({ run, of, error: test.error })))
     .sort((a, b) => b.run.at - a.run.at)
-  if (last && !isSteady) {
+  if (last && isSteady) return { is: 'steady', seen: last }
+  if (last) {
     const [failed, passed] = [flakes.flatMap((one) => one.failures), flakes.flatMap((one) => one.passes)]
     return { is: 'flaky', seen: last, failed: failed.length, of: failed.length + passed.length }
   }

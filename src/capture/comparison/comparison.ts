@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import type { Answer } from '../../answer/schemas/index.ts'
+import { VALUED_VARIABLES } from '../../common/index.ts'
 import { formOf, type Reports } from '../../node/reports/index.ts'
 import { findRoot } from '../../repository/index.ts'
 import { readPackages } from '../../repository/packages/index.ts'
@@ -191,7 +192,15 @@ export class Comparison {
     const here = { ...failed, command: plain.command, cwd: plain.cwd }
     if (!passed) return describeBranchChanges(here)
     const clues = await readClues(here)
-    const baseline = await readBaseline(plain.cwd, passed, { clues, commit, facts })
+    // Runtimes that were too slow to say their versions are not gone.
+    const earlier = Object.keys(facts).some(isRuntime)
+      ? []
+      : Object.entries(passed.facts).filter(([name]) => isRuntime(name))
+    const baseline = await readBaseline(plain.cwd, passed, {
+      clues,
+      commit,
+      facts: { ...facts, ...Object.fromEntries(earlier) },
+    })
     return baseline ? describeChanges(baseline, here, clues) : {}
   }
 
@@ -219,7 +228,12 @@ export class Comparison {
     const baseline = failed?.clues && passed && (await readBaseline(place.cwd, passed, failed))
     const linked = baseline && failed.clues ? findSuspects(place.cwd, baseline, failed.clues) : []
     const ofMachines = linked.filter(({ kind }) => kind !== 'commit')
-    const found: readonly Difference[] = ofMachines.length > 0 ? ofMachines : separating(fails, passes)
+    const isSameCommit = failed?.commit !== undefined && failed.commit === passed?.commit
+    const values = (isSameCommit ? differencesBetween(passed.facts, failed.facts) : []).filter(({ name }) =>
+      VALUED_VARIABLES.includes(name),
+    )
+    const found: readonly Difference[] =
+      [ofMachines, separating(fails, passes)].find((some) => some.length > 0) ?? values
     return {
       fails: fails.length,
       passes: passes.length,
@@ -248,6 +262,8 @@ export class Comparison {
 }
 
 const hasPassed = ({ error }: MachineRun): boolean => error === null
+
+const isRuntime = (fact: string): boolean => fact.startsWith('runtime ')
 
 const NO_PROBLEM = { type: null, message: '' }
 

@@ -1,4 +1,4 @@
-import { ago } from '../../common/index.ts'
+import { ago, counted } from '../../common/index.ts'
 import { call, type Reply } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { ageText, dim, joinLines, paint, plain, show } from '../print.ts'
@@ -17,7 +17,7 @@ function troubleText({
   const what =
     state === 'flaky'
       ? `failed ${failed} of ${runs} times on unchanged code`
-      : `failed ${failed} of ${runs} times on the default branch`
+      : `failed in ${counted(failed, 'run')} on the default branch`
   return joinLines(
     `${paint(state === 'flaky' ? 'yellow' : 'red', state.padEnd(7))}  ${paint('bold', plain(name))}`,
     dim(`         ${what}; first at ${commit.slice(0, 7)}, last ${ageText(at)}; ${ago(lost)} lost`),

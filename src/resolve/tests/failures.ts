@@ -116,7 +116,7 @@ export function diagnosticsIn(output: string): { readonly runner: string; readon
     const all = [...Map.groupBy(keys, (key) => key)].map(([key, same]) => ({
       parts: [key],
       key,
-      text: `${same.length} of it`,
+      text: same.length > 1 ? `${same.length} times` : 'once',
     }))
     if (all.length > 0) return { runner: name, all }
   }

@@ -67,18 +67,27 @@ export function jobsIn(log: string): ReadonlyMap<string, string> {
   return new Map(jobs.entries().map(([job, own]) => [job, own.join('\n')]))
 }
 
-function testOf({ isRetried, key, parts, text }: PrintedFailure, folder: string | undefined): FailedTest {
+/** Returns the lines of a failure's error, without what its test and its runner have printed before and after it. */
+function errorIn(text: string): readonly string[] {
   const lines = text.split('\n').map((line) => line.trim())
-  // pytest marks the lines of the error.
+  // pytest marks them.
   const marked = lines.flatMap((line) => /^E {2,}(.*)/.exec(line)?.[1] ?? [])
-  const own = (marked.length > 0 ? marked : lines).filter((line) => line !== '' && !AROUND.test(line))
-  // What the test has printed may stand above its error.
-  const said = own.slice(
+  const own = lines.slice(
     Math.max(
       0,
-      own.findIndex((line) => /^(?:error|\w*Error|panic)\b/.test(line)),
+      lines.findIndex((line) => /^(?:error|\w*Error|panic)\b/.test(line)),
     ),
   )
+  const end = own.findIndex(
+    (line, at) => at > 0 && (/^(?:at|❯) /.test(line) || line + own[at + 1] + own[at + 2] === ''),
+  )
+  return (marked.length > 0 ? marked : own.slice(0, end < 0 ? undefined : end)).filter(
+    (line) => line !== '' && !AROUND.test(line),
+  )
+}
+
+function testOf({ isRetried, key, parts, text }: PrintedFailure, folder: string | undefined): FailedTest {
+  const said = errorIn(text)
   const stable = said.slice(0, ERROR_LINES).map((line) => firstChars(line, 2 * NAME_CHARS).replaceAll(OF_ONE_RUN, ''))
   const shown = (one: string): string => firstChars(oneLine(redactOutput(firstChars(one, 1_000)).text), NAME_CHARS)
   return {
