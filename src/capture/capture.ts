@@ -7,6 +7,7 @@ import { isWithin, listNames, relativePath } from '../common/files/index.ts'
 import type { OutcomeInput } from '../knowledge/requests/index.ts'
 import type { Ask } from '../node/engine/index.ts'
 import {
+  type ChangedFile,
   findDotGit,
   findMainFolder,
   findRoot,
@@ -392,11 +393,7 @@ export class Capture {
       before && (failure.next ? failure.next.snapshot : await this.#parts.snapshots.take(root, { hidden }))
     const { changed, unseen } = after ? await findChanges(before, after, hidden, problem) : NO_CHANGES
     const { edits, isOwnWork, steps } = changesOf(failure, changed)
-    const isUnseen =
-      failure.isReset === true ||
-      hasOtherShell(last.shell, success.shell) ||
-      failure.edited.values().some((file) => file.split('/').includes('node_modules')) ||
-      unseen.some((one) => one.at > since && isEdit(failure, one))
+    const isUnseen = hasUnseenChange(failure, success, unseen)
 
     const worked = workedOf(known, steps, isUnseen || edits.length > 0)
     if (worked && (await this.#report(failure, worked, 'worked'))) return undefined
@@ -587,6 +584,13 @@ export class Capture {
 
 /** Returns the repository around `cwd`, else `cwd`; undefined for a home directory or above. */
 const findProjectRoot = (cwd: string): string | undefined => [findRoot(cwd)].find(isProject)
+
+/** Returns whether something has changed that no patch shows. */
+const hasUnseenChange = (failure: FollowedFailure, { shell }: CommandRun, unseen: readonly ChangedFile[]): boolean =>
+  failure.isReset === true ||
+  hasOtherShell(failure.last.shell, shell) ||
+  failure.edited.values().some((file) => file.split('/').includes('node_modules')) ||
+  unseen.some((one) => one.at > failure.since && isEdit(failure, one))
 
 const NO_CHANGES = { changed: [], unseen: [] } as const
 

@@ -1,5 +1,5 @@
 import { asSwarmError, type Clock, type LogLevel } from '../common/index.ts'
-import { type NodePaths, type StatePaths } from '../common/files/index.ts'
+import type { NodePaths, StatePaths } from '../common/files/index.ts'
 import type { Config } from './config/index.ts'
 
 /** Values that the parts of a node share. */

@@ -57,7 +57,8 @@ export function resultOf(
   return { runner, ran, failed, end: hasPassed ? 'passed' : hasAll ? 'whole' : 'cut' }
 }
 
-export const hashOfFacts = (facts: Facts): string => shortHash(JSON.stringify(Object.entries(facts).toSorted()), 12)
+export const hashOfFacts = (facts: Facts): string =>
+  shortHash(Object.entries(facts).map(String).toSorted().join(), 12)
 
 export const sharedFactsOf = (facts: Facts): Facts =>
   Object.fromEntries(

@@ -129,8 +129,10 @@ const setIn = (names: readonly string[]): readonly (readonly [string, string])[]
     .map((name) => [name, 'set'])
 
 const valuesIn = ({ values = {} }: CommandPlace): readonly (readonly [string, string])[] =>
-  VALUED_VARIABLES.flatMap((name) =>
-    /^[\w.+/-]{1,40}$/.test(String(values[name] ?? '')) ? [[name, String(values[name])]] : [],
+  Object.entries(values).flatMap(([name, value]) =>
+    VALUED_VARIABLES.includes(name) && typeof value === 'string' && /^[\w.+/-]{1,40}$/.test(value)
+      ? [[name, value]]
+      : [],
   )
 
 /** Returns what a user can change in a shell without a command: the names of its variables, and the value of PATH. */

@@ -116,12 +116,11 @@ export function wayBetween(one: ProgramCall, other: ProgramCall, error: string):
   const [[program = ''], [replacement = '']] = [wordsOf(failed), wordsOf(passed)]
   const [old, now] = [failed, passed].map((call) => wordsOf(call).map((word) => familyOf(word).replace(' ', '-')))
   const isSameStart = old?.[0] === now?.[0] && old?.map(nameOf).join() === now?.map(nameOf).join()
-  if (isSameStart && settings.length + refused.length === 0 && !isMoved)
-    return program.replace(/^\.\//, '') === replacement.replace(/^\.\//, '')
+  // It runs another installation of the program, or only leaves out what was refused.
+  if (isSameStart && settings.length === 0 && !isMoved)
+    return refused.length > 0 || program.replace(/^\.\//, '') === replacement.replace(/^\.\//, '')
       ? undefined
       : { fails: program, works: replacement, isOfMachine: true }
-  // It only leaves out what was refused.
-  if (isSameStart && settings.length === 0 && !isMoved) return undefined
   const folder = isMoved && failed.folder !== passed.folder ? passed.folder : undefined
   const withoutValue = (option: string): string => (refused.length > 0 ? nameOfOption(option) : option)
   const works = [

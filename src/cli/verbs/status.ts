@@ -340,11 +340,7 @@ export async function report({ days = WEEK_DAYS, ...flags }: Flags<'report'>): P
 }
 
 /** Says what this machine's agents were told, and what keeps stopping them. */
-function agentsText({
-  obstacles = [],
-  quiet = [],
-  texts = [],
-}: Reply<'GET /v1/report'>): readonly (string | false)[] {
+function agentsText({ obstacles, quiet, texts }: Reply<'GET /v1/report'>): readonly (string | false)[] {
   const sent = texts.map((one) => [one.kind, ...[one.sent, one.followed, one.succeeded].map((n) => String(n ?? '-'))])
   const met = obstacles.map(({ failures, lost_s: lost, message, sessions }) => [
     ...[sessions, failures].map(String),

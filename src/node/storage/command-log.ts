@@ -82,7 +82,7 @@ export class CommandLog {
     const last = '(SELECT max(seq) FROM commands WHERE key = ? AND result = ?)'
     return this.#select(`seq IN (${last}, ${last}) ORDER BY seq DESC`, key, 'failed', key, 'passed').flatMap(
       (one) => {
-        const [environment] = this.#environments.of(String(one.environment))
+        const [environment] = this.#environments.of(one.environment as unknown as string)
         return environment ? { ...one, environment } : []
       },
     )

@@ -115,7 +115,9 @@ export class LocalDb {
     const write = (sql: string, ...values: SqlValue[]): number =>
       (isDurable ? this.durably(() => this.#run(sql, values)) : this.write(sql, ...values))?.changes ?? 0
     const read = (sql: string, ...values: SqlValue[]): readonly Value[] =>
-      (isDurable ? this.#all<Row>(sql, values) : this.read<Row>(sql, ...values)).map(({ body }) => JSON.parse(body))
+      (isDurable ? (this.#all(sql, values) as Row[]) : this.read<Row>(sql, ...values)).map(({ body }) =>
+        JSON.parse(body),
+      )
     const add = (key: string, value: Value, at = clock.now()): void =>
       void write(`INSERT INTO ${name} (at, key, body) VALUES (?, ?, ?)`, at, key, JSON.stringify(value))
     return {
@@ -132,8 +134,9 @@ export class LocalDb {
   }
 
   /** Returns no rows if they cannot be read. */
+  // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- the statement decides the type of its rows
   read<Of>(sql: string, ...values: SqlValue[]): readonly Of[] {
-    return this.#trying(() => this.#all<Of>(sql, values)) ?? []
+    return this.#trying(() => this.#all(sql, values) as Of[]) ?? []
   }
 
   /** Returns undefined if the change cannot be saved. */
@@ -194,9 +197,9 @@ export class LocalDb {
     return this.#prepared(sql).run(...values)
   }
 
-  #all<Of>(sql: string, values: SqlValue[]): readonly Of[] {
+  #all(sql: string, values: SqlValue[]): readonly unknown[] {
     try {
-      return this.#prepared(sql).all(...values) as Of[]
+      return this.#prepared(sql).all(...values)
     } catch (thrown) {
       throw explainLocal(thrown, this.#db.name)
     }

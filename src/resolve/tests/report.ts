@@ -39,6 +39,7 @@ const OUTPUT_CHARS = 2 * 1024 * 1024
 const NAME_CHARS = 200
 const ERROR_LINES = 6
 
+const LONG_LINE = /^(.{600}).+/gm
 /** A line of `gh run view --log`: its job and step. */
 const JOB = /^([^\t\n]{1,200})\t[^\t\n]{0,200}\t(?=\ufeff?\d{4}-\d\d-\d\dT)/gm
 /** What GitHub, BuildKit, Turborepo, pnpm and Compose put before each line. */
@@ -115,7 +116,7 @@ export function readTests(given: string, folder?: string): TestReport {
     const { all, ran } = readJunit(given)
     return reportOf('junit', all, { ran, isWhole: ran > 0 })
   }
-  const output = `${withoutEscapes(lastChars(given, OUTPUT_CHARS)).replaceAll(JOB, '').replaceAll(PREFIX, '')}\n`
+  const output = `${withoutEscapes(lastChars(given, OUTPUT_CHARS)).replaceAll(JOB, '').replaceAll(LONG_LINE, '$1').replaceAll(PREFIX, '')}\n`
   const found = RUNNERS.map((runner) => ({
     runner,
     all: failuresIn(output, runner),

@@ -67,8 +67,8 @@ export const RUNNERS: readonly Runner[] = [
   },
   {
     name: 'playwright',
-    heading: /^ {2}\d+\) ((?:\[.+?\] › )?\S+:\d+:\d+ › .+?)[ ─]*$/gm,
-    listed: /^ {4}((?:\[.+?\] › )?\S+:\d+:\d+ › .+?)[ ─]*$/gm,
+    heading: /^ {2}\d+\) ((?:\[.+?\] › )?\S+:\d+:\d+ › .*[^ ─\n])[ ─]*$/gm,
+    listed: /^ {4}((?:\[.+?\] › )?\S+:\d+:\d+ › .*[^ ─\n])[ ─]*$/gm,
     ends: /^ +(?:Retry #\d+ |attachment #|Error Context: |\d+ (?:failed|flaky)$).*/gm,
     flaky: /^ {2}\d+ flaky\n(?: {4}.+\n)+/gm,
     summary: /^ {2}\d+ (?:failed|flaky|passed)(?: \([\d.]+\w+\))?$/gm,
@@ -123,7 +123,8 @@ export const RUNNERS: readonly Runner[] = [
   {
     name: 'cargo',
     heading: /^---- (.+) stdout ----$/gm,
-    listed: /^(?:test (.+?)(?: - should panic)? \.\.\. FAILED| {4}(?<=^failures:\n(?: {4}.+\n){0,200} {4})(\S.*))$/gm,
+    listed:
+      /^(?:test (.+?)(?: - should panic)? \.\.\. FAILED| {4}(\S.*)(?=\n(?: {4}\S.*\n){0,100}\ntest result: FAILED))$/gm,
     ends: /^(?:failures:|stack backtrace:|note: run with .*)$/gm,
     scope: { line: /^ +(?:Running (?:unittests )?(\S+) \(|(Doc-tests) )/gm },
     isKnownByLast: true,

@@ -8,7 +8,7 @@ import { Traffic } from '../../../../src/node/reports/traffic.ts'
 import { errorsOf, nodesOf, repairsOf } from '../../../../src/api/operations/activity.ts'
 import { HandClock } from '../../../support/gateway.ts'
 import { localTable } from '../../../support/local.ts'
-import { type ErrorEvent } from '../../../../src/node/reports/index.ts'
+import type { ErrorEvent } from '../../../../src/node/reports/index.ts'
 
 const DAY = 86_400_000
 const FIX = { id: itemId('k_aaaaaaaaaaaaaaaa'), band: 'known', solution: { action: 'restart it' } } as const
