@@ -40,6 +40,8 @@ export type TestFinding =
 
 /** Failures in a row on the asker's code from which a flake of other code explains nothing. */
 const STEADY_MIN = 3
+/** The newest runs of each machine that count, except for flakes. */
+const RUNS_MAX = 500
 
 /** The runs that can say something about an output's tests. */
 export interface Evidence {
@@ -73,11 +75,10 @@ export function evidenceFor(
   const failing = [...failures.values()].flat()
   const own = keysFor(asked, machines, failing)
   const keys = own.union(new Set(failing.map(({ run }) => run.key)))
-  const runs = machines.flatMap((of) =>
-    of.runs.filter(({ key }) => keys.has(key)).map((run) => ({ run, of, error: undefined })),
-  )
+  const recent = new Map(machines.map((of) => [of, of.runs.filter(({ key }) => keys.has(key)).slice(-RUNS_MAX)]))
+  const runs = [...recent].flatMap(([of, own]) => own.map((run) => ({ run, of, error: undefined })))
   const sightings = ({ id }: Test): readonly Sighting[] => {
-    const failed = failures.get(id) ?? []
+    const failed = (failures.get(id) ?? []).filter(({ of, run }) => run.at >= (recent.get(of)?.[0]?.at ?? 0))
     const running = own.union(new Set(failed.map(({ run }) => run.key)))
     const passed = runs.filter(({ run }) => running.has(run.key) && showsPass(run, id, asked.runner))
     return [...failed, ...passed].sort((a, b) => a.run.at - b.run.at)
