@@ -72,7 +72,19 @@ async function verdictsOf({
     const hasPassed = history.machines.some(({ runs }) => runs.some((run) => run.key === key && run.end === 'passed'))
     const isWhole = place && report.runner === '' && hasPassed
     const tests = isWhole ? wholeCommand(place.command, key, await problem) : report.failed
-    const all = await judge({ ...ran, report, tests, folder, key, shell: place ?? shell, isOfBuild: !!job }, history)
+    const all = await judge(
+      {
+        ...ran,
+        report,
+        tests,
+        folder,
+        key,
+        shell: place ?? shell,
+        isOfBuild: !!job,
+        isCommitOwn: !!job || agent === 'mcp-swarm ci',
+      },
+      history,
+    )
     return isWhole ? all.filter(({ why }) => why) : all
   })
   return Promise.all(judged)

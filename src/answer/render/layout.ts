@@ -56,12 +56,15 @@ interface RenderedParts {
 
 /** Lays out an answer: fixes of the same problem in full, then possible matches, then what else is known. */
 export function layOutAnswer(answer: Answer, wording: LayoutWording, parts: RenderedParts): string {
-  const fixes = answer.fixes.filter(({ id }) => !answer.upgrade?.needed.some((one) => one.id === id))
+  const tests = layOutTests(answer)
+  // Beside verdicts, a built-in guess is only noise.
+  const isGuess = ({ band, general, starter }: Fix): boolean =>
+    Boolean(tests && starter && (general ?? band !== 'known'))
+  const fixes = answer.fixes.filter((fix) => !isGuess(fix) && !answer.upgrade?.needed.some(({ id }) => id === fix.id))
   const notes = notesFromPeers(answer, wording)
   const avoid = (answer.avoid ?? []).map(wording.avoid)
   const held = answer.held !== undefined && parts.held
   const also = (answer.also ?? []).map(parts.also)
-  const tests = layOutTests(answer)
   const changed = joinLines(
     tests,
     layOutChanged(answer, wording),

@@ -4,7 +4,7 @@ import { inbound } from '../../privacy/safety/index.ts'
 import { findRoot, type NamedCommit, readLineage, readMoves } from '../../repository/index.ts'
 import type { FailedTest, TestReport } from '../../resolve/index.ts'
 import { type CommandPlace, type Difference, differencesBetween, type Facts, readFacts } from '../runs/index.ts'
-import { hashOfFacts, readCode, resultOf, sharedFactsOf, VERSIONS_MS_MAX } from './observe.ts'
+import { type Code, hashOfFacts, readCode, resultOf, sharedFactsOf, VERSIONS_MS_MAX } from './observe.ts'
 import { FAILED_MAX, type MachineRuns } from './run.ts'
 import { type Ancestry, evidenceFor, findingFor, flakesFor, type Sighting, type TestFinding } from './verdicts.ts'
 
@@ -30,6 +30,8 @@ export interface TestQuestion {
   readonly since?: number | undefined
   /** The output is that of a build, which ran the asker's commit on another machine. */
   readonly isOfBuild?: boolean | undefined
+  /** A build asks, whose change is its commit, also on the default branch. */
+  readonly isCommitOwn?: boolean | undefined
 }
 
 /** `isNews`: an agent cannot know it from its own session. */
@@ -37,6 +39,8 @@ export type JudgedTest = TestVerdict & { readonly isNews?: boolean }
 
 /** Without a session, a person's own work is what they have committed within a working day. */
 const WORKING_MS = 8 * HOUR_MS
+/** A move of the reflog that has made its commit. */
+const MAKES = /^(?:commit|cherry-pick|revert|merge .*: Merge made)|^rebase.*\(pick\)/
 const VERSIONS = { versionsMsMax: VERSIONS_MS_MAX, waitMs: 500 }
 const DIFFERENCES_MAX = 4
 const SUBJECT_CHARS = 60
@@ -76,7 +80,7 @@ export async function judge(
   const facts = shell && hasSameCode && !isOfBuild ? await readFacts(shell, VERSIONS).facts : undefined
   const machine = isOfBuild ? '' : self
   const asked = { ...result, ...code, at, ms: 0, environment: hashOfFacts(facts ?? {}), streak, machine }
-  const ancestry = lazily(() => readAncestry(root, code.base ?? code.head, question.since ?? at - WORKING_MS))
+  const ancestry = lazily(() => readAncestry(root, code, question))
   const flakes = flakesFor(asked, machines)
   const isOtherSetup = (one: Sighting): boolean =>
     facts !== undefined && differencesFrom(one, facts).valued.length > 0
@@ -103,16 +107,15 @@ export async function judge(
   return Promise.all(judged)
 }
 
-async function readAncestry(root: string, base: string, since: number): Promise<Ancestry> {
+async function readAncestry(
+  root: string,
+  { edits, head, base = head }: Code,
+  { isCommitOwn, since = Date.now() - WORKING_MS }: TestQuestion,
+): Promise<Ancestry> {
   const [lineage, moves] = await Promise.all([readLineage(root, base), readMoves(root)])
   // Times of moves are whole seconds.
-  const own = moves.filter(
-    ({ at, what }) => at > since - 1_000 && /^(?:commit|merge|rebase|cherry-pick|revert)|\(pick\)/.test(what),
-  )
-  return {
-    ...lineage,
-    own: new Set(own.flatMap(({ commit, what }) => (/Fast-forward|\(start\)/.test(what) ? [] : commit))),
-  }
+  const made = moves.filter(({ at, what }) => at > since - 1_000 && MAKES.test(what)).map(({ commit }) => commit)
+  return { ...lineage, own: new Set(isCommitOwn && !edits ? [head] : made) }
 }
 
 /** Returns what differs from a machine on which a test passes: values first, and then variables that only one has. */
@@ -133,7 +136,7 @@ function differencesFrom({ of, run }: Sighting, facts: Facts): Record<'valued' |
 const short = (commit: string): string => commit.slice(0, 7)
 
 const whoSaw = ({ of, run }: Sighting, self: string, now: number): string =>
-  run.at === now ? '(this run)' : `(${of.machine === self ? 'this machine' : of.by}, ${ago(now - run.at)} ago)`
+  run.at === now ? '' : ` (${of.machine === self ? 'this machine' : of.by}, ${ago(now - run.at)} ago)`
 
 function named(commits: readonly NamedCommit[]): string {
   const [newest, oldest] = [commits[0], commits.at(-1)]
@@ -152,32 +155,32 @@ function wordsFor(
   const [by, commit] = [who(found.seen), short(found.seen.run.head)]
   switch (found.is) {
     case 'flaky':
-      return `failed ${found.failed} of ${found.of} times on unchanged code ${by}`.replace(' (this run)', '')
+      return `failed ${found.failed} of ${found.of} times on unchanged code${by}`
     case 'here': {
       const more = differences.length > DIFFERENCES_MAX ? `, and ${differences.length - DIFFERENCES_MAX} more` : ''
       const listed =
         differences.length > 0 ? `; here: ${differences.slice(0, DIFFERENCES_MAX).join(', ')}${more}` : ''
-      return `the same code passes at ${commit} ${by}${listed}`
+      return `the same code passes at ${commit}${by}${listed}`
     }
     case 'same-code':
-      return `passed on this very code ${by}`
+      return `passed on this very code${by}`
     case 'steady':
-      return `fails every time on your code; at ${commit} only sometimes ${by}`
+      return `fails every time on your code; at ${commit} only sometimes${by}`
     case 'new':
       return `passed at ${commit}, before your edits`
     case 'own-commit':
       return `passed at ${commit}, before your own work: ${named(found.commits)}`
     case 'before': {
       const since = found.commits.length > 0 ? `; since ${named(found.commits)}` : ''
-      const mended = found.mended ? `; passes again at ${short(found.mended.run.head)} ${who(found.mended)}` : ''
-      return `fails before your change too ${by}${since}${mended}`
+      const mended = found.mended ? `; passes again at ${short(found.mended.run.head)}${who(found.mended)}` : ''
+      return `${by ? `fails before your change too${by}` : 'fails without your change'}${since}${mended}`
     }
     case 'elsewhere': {
       const where = [
         found.back > 0 && `${counted(found.back, 'commit')} back`,
         found.seen.run.work?.length && 'under other edits',
       ]
-      return `${['also failed without your change', ...where].filter(Boolean).join(', ')} ${by}; no pass since`
+      return `${['also failed without your change', ...where].filter(Boolean).join(', ')}${by}; no pass since`
     }
   }
 }

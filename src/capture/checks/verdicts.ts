@@ -147,7 +147,8 @@ async function atBase(test: Test, { ancestry, asked, sightings }: Case): Promise
   const newest = new Map(clean.filter(({ run }) => run.head === asked.base).map((one) => [one.of.machine, one]))
   const isOnBase = asked.edits === '' && asked.head === asked.base
   const now = { run: asked, of: { machine: asked.machine, by: '', runs: [], environments: {} }, error: test.error }
-  const own = newest.get(asked.machine) ?? (isOnBase && newest.size === 0 ? now : undefined)
+  // A pasted output may come from any checkout.
+  const own = newest.get(asked.machine) ?? (isOnBase && newest.size === 0 && asked.key !== '' ? now : undefined)
   const deciding = own ? [own] : [...newest.values()]
   const seen = deciding.at(-1)
   if (!seen) return undefined
