@@ -18,7 +18,11 @@ export const VERSIONS_MS_MAX = 600_000
 /** A command whose result says whether a project is sound, although it runs no tests. */
 const CHECK = /\b(?:\w*test\w*|spec|lint|check|typecheck|tsc|vet|clippy|mypy|build|compile|verify|make)\b/
 
-export const isCheckRun = (command: string, { runner }: TestReport): boolean => runner !== '' || CHECK.test(command)
+/** A line that runs on other code than it leaves behind. */
+const SWITCHES = /\bgit (?:stash|checkout|switch|restore|reset)\b/
+
+export const isCheckRun = (command: string, { runner }: TestReport): boolean =>
+  (runner !== '' || CHECK.test(command)) && !SWITCHES.test(command)
 
 /** Returns undefined without a commit. `edits`: their hash, if the caller reads it anyway. */
 export async function readCode(
@@ -30,7 +34,8 @@ export async function readCode(
   const [state, base] = await Promise.all([edits, readBase(root, head)])
   const isBase = state === '' && base === head
   const files = isBase ? [] : withWork && base !== undefined ? await readChangedFiles(root, base, head) : undefined
-  const work = files && files.length <= WORK_MAX ? files.map((file) => shortHash(file, 4)) : undefined
+  const code = files?.some((file) => !file.endsWith('.md')) ? files.filter((file) => !file.endsWith('.md')) : files
+  const work = code && code.length <= WORK_MAX ? code.map((file) => shortHash(file, 4)) : undefined
   return { head, edits: state, base, work }
 }
 

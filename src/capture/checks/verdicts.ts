@@ -177,9 +177,14 @@ async function atBase(test: Test, { ancestry, asked, sightings }: Case): Promise
 async function elsewhere(test: Test, { ancestry, asked, sightings }: Case): Promise<TestFinding> {
   const mine = asked.work && new Set(asked.work)
   const since = sightings.slice(sightings.findLastIndex(hasPassed) + 1)
-  const failures = since.filter(
-    ({ error, run }) => error === test.error && error !== '' && run.work && mine?.isDisjointFrom(new Set(run.work)),
-  )
+  // Work that the asker has carried to a newer base still has most of its files.
+  const isOtherWork = ({ base, work }: CheckRun): boolean => {
+    const shared = work && mine?.intersection(new Set(work)).size
+    return (
+      shared === 0 || (work !== undefined && shared !== undefined && base !== asked.base && 2 * shared < work.length)
+    )
+  }
+  const failures = since.filter(({ error, run }) => error === test.error && error !== '' && isOtherWork(run))
   const { back = [] } = failures.length > 0 ? await ancestry() : {}
   const behind = ({ run }: Sighting): number => back.findIndex(({ id }) => id === run.base)
   const seen = failures.findLast((one) => behind(one) >= 0)
