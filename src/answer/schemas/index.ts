@@ -28,6 +28,7 @@ export {
   type SimilarItem,
   Solution,
   stalled,
+  type TestVerdict,
   unindexed,
   version,
   VersionHead,
@@ -45,4 +46,3 @@ export type {
   WithCaller,
 } from './inputs.ts'
 export { ShareBody } from './new-item.ts'
-export type { TestVerdict } from './tests.ts'

@@ -4,7 +4,7 @@ import { inbound } from '../../privacy/safety/index.ts'
 import { findRoot, type NamedCommit, readLineage, readMoves } from '../../repository/index.ts'
 import type { FailedTest, TestReport } from '../../resolve/index.ts'
 import { type CommandPlace, type Difference, differencesBetween, type Facts, readFacts } from '../runs/index.ts'
-import { type Code, hashOfFacts, readCode, resultOf, sharedFactsOf, VERSIONS_MS_MAX } from './observe.ts'
+import { type CheckedCode, hashOfFacts, readCode, resultOf, sharedFactsOf, VERSIONS_MS_MAX } from './observe.ts'
 import { FAILED_MAX, type MachineRuns } from './run.ts'
 import { type Ancestry, evidenceFor, findingFor, flakesFor, type Sighting, type TestFinding } from './verdicts.ts'
 
@@ -109,7 +109,7 @@ export async function judge(
 
 async function readAncestry(
   root: string,
-  { edits, head, base = head }: Code,
+  { edits, head, base = head }: CheckedCode,
   { isCommitOwn, since = Date.now() - WORKING_MS }: TestQuestion,
 ): Promise<Ancestry> {
   const [lineage, moves] = await Promise.all([readLineage(root, base), readMoves(root)])

@@ -10,7 +10,7 @@ import { type CheckRun, FAILED_MAX, SharedFacts, WORK_MAX } from './run.ts'
 /* Makes the record of a run from its output and its checkout. */
 
 /** The code on which a command has run. */
-export type Code = Pick<CheckRun, 'base' | 'edits' | 'head' | 'work'>
+export type CheckedCode = Pick<CheckRun, 'base' | 'edits' | 'head' | 'work'>
 
 /** Age up to which the versions of runtimes are used again. Milliseconds. */
 export const VERSIONS_MS_MAX = 600_000
@@ -28,7 +28,7 @@ export const isCheckRun = (command: string, { runner }: TestReport): boolean =>
 export async function readCode(
   root: string,
   { edits = readEditState(root, Date.now()), withWork = true } = {},
-): Promise<Code | undefined> {
+): Promise<CheckedCode | undefined> {
   const head = await readHead(root)
   if (head === undefined) return undefined
   const [state, base] = await Promise.all([edits, readBase(root, head)])
@@ -87,7 +87,7 @@ export interface EndedCheck {
   readonly place: CommandPlace
   readonly report: TestReport
   readonly problem?: Problem | undefined
-  readonly code: Promise<Code | undefined>
+  readonly code: Promise<CheckedCode | undefined>
   readonly hasPassed: boolean
   readonly isFiltered?: boolean | undefined
   readonly when: Pick<CheckRun, 'at' | 'ms' | 'streak'>

@@ -44,7 +44,7 @@ const STEADY_MIN = 3
 const RUNS_MAX = 500
 
 /** The runs that can say something about an output's tests. */
-export interface Evidence {
+export interface RunEvidence {
   /** For each test: the runs that show its result, the oldest first. */
   readonly sightings: (test: Test) => readonly Sighting[]
   readonly isEmpty: boolean
@@ -67,7 +67,7 @@ export function evidenceFor(
   asked: Pick<CheckRun, 'key' | 'ran' | 'runner'>,
   tests: readonly Test[],
   machines: readonly MachineRuns[],
-): Evidence {
+): RunEvidence {
   const failures = new Map(tests.map(({ id }) => [id, [] as Sighting[]]))
   for (const of of machines)
     for (const run of of.runs)

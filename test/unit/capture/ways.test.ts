@@ -160,11 +160,12 @@ test('a tool that was downloaded is no way, unless the project names it', async 
   assert.deepEqual([await waysFor('biome'), await waysFor('eslint')], [0, 1])
 })
 
-test('an argument that two sessions had to quote becomes a way, for any program', async (t) => {
+test('an argument that three sessions had to quote becomes a way, for any program', async (t) => {
   const { before, briefing, fail, pass } = team(t).ana.clone('lib')
   for (const [session, program] of [
     ['one', 'git add'],
     ['two', 'git diff'],
+    ['three', 'eslint'],
   ]) {
     assert.equal(await briefing(), undefined)
     await fail(

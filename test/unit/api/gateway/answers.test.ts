@@ -258,6 +258,21 @@ test('real answers match the contract of every route', async (t) => {
   await send('POST /v1/resolve', '/v1/resolve', { error: 'x' }, { 'content-type': 'text/plain' })
   await send('POST /v1/leave', '/v1/leave', {})
   await send('POST /v1/compare', '/v1/compare', { command: 'npm test' })
+  const run = {
+    at: 0,
+    ms: 1,
+    key: 'k',
+    runner: '',
+    ran: 0,
+    end: 'passed',
+    failed: [],
+    head: 'a',
+    environment: '',
+    streak: 0,
+  }
+  await send('POST /v1/tests/runs', '/v1/tests/runs', { project: 'p', run, facts: {} })
+  await send('GET /v1/tests/runs', '/v1/tests/runs?project=p')
+  await send('GET /v1/tests', '/v1/tests?project=https://git.example.com/acme/shop.git')
 
   assert.deepEqual(wrong, [])
   const unseen = [...operations.keys()].filter(

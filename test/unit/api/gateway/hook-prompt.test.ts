@@ -12,7 +12,7 @@ const PRECEDENT: NonNullable<GuideAnswer['precedent']> = {
   strong: true,
   times: 3,
   commits: [{ id: '4f2a91c0', at: 0, subject: 'Add endpoint for refunds' }],
-  files: [{ path: 'openapi.yaml', times: 3, likely: true }],
+  files: [{ path: 'openapi.ts', times: 3, likely: true }],
   checks: [],
 }
 
@@ -86,7 +86,7 @@ async function beforeIndex(t: TestContext) {
 test('a precedent that missed its prompt goes with the next command', async (t) => {
   const { command, finishIndex } = await beforeIndex(t)
   await finishIndex()
-  assert.match(await command(), /openapi\.yaml/)
+  assert.match(await command(), /openapi\.ts/)
 })
 
 test('a late precedent is dropped after some commands, and at the next prompt', async (t) => {
@@ -95,7 +95,7 @@ test('a late precedent is dropped after some commands, and at the next prompt', 
   await busy.command()
   await busy.finishIndex()
   assert.equal(await busy.command(), '{}')
-  assert.match(await busy.prompt(TASK), /openapi\.yaml/)
+  assert.match(await busy.prompt(TASK), /openapi\.ts/)
 
   const idle = await beforeIndex(t)
   await idle.finishIndex()
