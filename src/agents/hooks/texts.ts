@@ -59,7 +59,8 @@ export function textsFor(findings: readonly FailureFinding[], listener: Listener
   const { hasSeen, isAgain, isQuiet, isTest } = listener
   const others = findings.flatMap((one): HookText | [] => {
     const { fields, isDoubtful, kind, text: line } = one
-    if (kind === 'way') return wayText(one, listener)
+    // The command may have failed for another reason than the one that the way ends.
+    if (kind === 'way') return one.isSameError ? wayText(one, listener) : []
     if (one.tests) return verdictText(one, listener)
     if (kind === 'job') return []
     const text = fields ? changedForAgent(fields) || notesForHook(fields) : line
