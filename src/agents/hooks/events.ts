@@ -130,8 +130,9 @@ export function createEventHandler(parts: HookParts): (call: HookCall) => Promis
       if (end === 'passed') await Promise.race([afterSuccess(call, about, recording), sleep(KEPT_MS_MAX)])
       return
     }
+    const onFlaky = (): void => (ran ? recorder.flaked(ran) : undefined)
     // A failure without output has nothing to look up, but it must not count as a success.
-    const failure = end.output === '' ? undefined : answerCall(parts, call, { failure: end, about, folder })
+    const failure = end.output === '' ? undefined : answerCall(parts, call, { failure: end, about, folder, onFlaky })
     const failed = { result: 'failed', output: end.output, isFiltered: Boolean(bare?.tail), failure, place } as const
     if (ran) void recorder.ended({ ran, ...failed }).captured.then((kept) => sayKept(call, kept))
     await failure

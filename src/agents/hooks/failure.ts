@@ -36,13 +36,15 @@ interface FailedCall {
   readonly folder: string | undefined
   /** The command still runs. The same output may come again, so it is not counted. */
   readonly isRunning?: true
+  /** Called if all its failed tests are flaky, which may be known only after the answer. */
+  readonly onFlaky?: () => void
 }
 
 /** Tells the agent what is known about a failure, and returns that with the errors of its output. */
 export async function answerCall(
   parts: HookParts,
   call: HookCall,
-  { about, failure, folder, isRunning }: FailedCall,
+  { about, failure, folder, isRunning, onFlaky }: FailedCall,
 ): Promise<{ readonly problem: Problem; readonly answer: Answer }> {
   const { command, event, isOwner, say, session } = call
   if (folder !== undefined) parts.boundary.failed(folder, joinLines(command, failure.output))
@@ -53,6 +55,7 @@ export async function answerCall(
   const isTest = event['agent'] === TEST_AGENT
   let isAgain = false
   const tell = (findings: readonly FailureFinding[]): void => {
+    if (findings.some(({ kind }) => kind === 'flaky')) onFlaky?.()
     const wanted = findings.filter(({ fix }) => fix || !isRunning)
     for (const text of textsFor(wanted, { ...listenerOf(parts, call), isAgain, isTest })) say({ ...text, about })
   }

@@ -10,7 +10,7 @@ import type { Precedents } from '../../repository/precedents/index.ts'
 /** The parts of a node that hooks use. */
 export interface HookParts extends LocalParts {
   readonly traffic: Traffic
-  readonly recorder: Pick<Recorder, 'ended' | 'starting'>
+  readonly recorder: Pick<Recorder, 'ended' | 'flaked' | 'starting'>
   readonly texts: Pick<SentTexts, 'isQuiet' | 'sent' | 'wasSent'>
   readonly comparison: Pick<Comparison, 'changed' | 'solved'>
   readonly precedents: Pick<Precedents, 'elsewhere' | 'here' | 'prepare'>

@@ -112,7 +112,7 @@ export interface NodeParts extends Pick<LocalParts, 'clones' | 'readErrors'> {
   readonly comparison: Pick<Comparison, 'changed' | 'compare' | 'forecast' | 'solved'>
   readonly folders: Pick<Folders, 'add' | 'confirm' | 'key' | 'list' | 'remove'>
   readonly memory: MemoryPort
-  readonly recorder: Pick<Recorder, 'editing' | 'ended' | 'obstacles' | 'settled' | 'starting'>
+  readonly recorder: Pick<Recorder, 'editing' | 'ended' | 'flaked' | 'obstacles' | 'settled' | 'starting'>
   readonly texts: SentTexts
   readonly capture: Pick<Capture, 'keep' | 'recent' | 'teach'>
   readonly precedents: Pick<Precedents, 'elsewhere' | 'here' | 'prepare'>

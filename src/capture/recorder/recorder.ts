@@ -118,6 +118,11 @@ export class Recorder {
     this.#inTurn(cwd, () => this.#parts.capture.editing(cwd, file)).catch(this.#parts.warn)
   }
 
+  /** Closes the failure of a command whose tests were found to be flaky after its answer. */
+  flaked(ran: CommandRun): void {
+    this.#inTurn(ran.cwd, () => this.#parts.capture.flaked(ran)).catch(this.#parts.warn)
+  }
+
   ended(given: EndedCommand): Recording {
     const { capture, clock, log, warn } = this.#parts
     const ended = { ...given, ran: { ...given.ran, endedAt: clock.now() } }
