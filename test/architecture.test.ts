@@ -55,6 +55,7 @@ const modules: Readonly<Record<string, Rules>> = {
   'node/memory': { packages: ['zod'], pure: true },
   'node/memory/embeddings': {},
   'node/storage/memory': { packages: ['better-sqlite3', 'kysely', 'pg'] },
+  'repository/copy': {},
   'repository/stack': {},
   'repository/checkout': {},
   'repository/origin': { packages: ['unbash', 'zod'] },
@@ -71,6 +72,7 @@ const modules: Readonly<Record<string, Rules>> = {
   'capture/checks': { packages: ['zod'] },
   'node/reports': { packages: ['zod'] },
   'capture/comparison': { packages: ['zod'] },
+  'capture/proofs': { packages: ['zod'] },
   'capture/recorder': {},
   'answer/starter': { packages: ['yaml', 'zod'] },
   answer: {},
@@ -88,6 +90,7 @@ const modules: Readonly<Record<string, Rules>> = {
   'node/config': { packages: ['zod', 'yaml'] },
   'node/telemetry': { packages: ['pino'] },
   node: { packages: ['zod'] },
+  why: {},
   cli: { packages: ['better-sqlite3', 'classic-level', 'commander', 'yaml'] },
 }
 

@@ -114,9 +114,9 @@ export function cached(set: PackageSet): string {
  * Leaves a project as if its package manager had installed the set. The scripts in `.venv/bin` do not survive the
  * move, so a Python project starts its tools with `python -m`.
  */
-export function install(root: string, project: Project, set: PackageSet): void {
+export function install(root: string, project: Project, set: PackageSet, how: 'link' | 'copy' = 'link'): void {
   const [cache, manager] = [cached(set), MANAGERS[set.manager]]
   rmSync(join(root, manager.folder), { recursive: true, force: true })
-  execute(root, 'cp', '-al', join(cache, manager.folder), '.')
+  execute(root, 'cp', how === 'link' ? '-al' : '-a', join(cache, manager.folder), '.')
   manager.record(cache, root, project, set.versions)
 }

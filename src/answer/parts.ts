@@ -1,6 +1,7 @@
 import type { Ways } from '../capture/index.ts'
 import type { RunHistory } from '../capture/checks/index.ts'
 import type { Comparison } from '../capture/comparison/index.ts'
+import type { Proofs } from '../capture/proofs/index.ts'
 import type { CommandPlace, PackageUpgrade } from '../capture/runs/index.ts'
 import type { CloneOf } from '../repository/origin/index.ts'
 import type { ItemOf } from '../repository/pages/index.ts'
@@ -36,6 +37,7 @@ export interface AnswerParts {
   readonly precedents: Pick<Precedents, 'elsewhere' | 'here'>
   /** The readers of the log of commands, which only a node has. */
   readonly comparison?: Pick<Comparison, 'changed'>
+  readonly proofs?: Pick<Proofs, 'lastPass'>
   readonly ways?: Pick<Ways, 'after'>
   /** The user's other projects: their keys, and the clone for a key. */
   readonly clones?: { readonly keys: () => readonly string[]; readonly find: CloneOf }

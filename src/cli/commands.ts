@@ -309,6 +309,12 @@ export const COMMANDS = [
     '<command...>': 'the command and its arguments, after --',
     '--no-pty': 'do not run the command in a pseudo-terminal',
   }),
+  everyday('why', 'find what broke a command, by running it again in a copy', 'why.why', {
+    '[command...]': 'the command and its arguments, after -- (default: the last one that failed here)',
+    '--test <name>': 'a part of the name of the failed test to explain',
+    '--max-runs <count>': ['stop after this many runs', withDefault(60, read(between(1, 1_000)))],
+    '--max-time <time>': ['stop after this time: 90s, 10m, 2h (default: 30m)', read(duration)],
+  }),
   knowledgeCommand('tests', "list this project's flaky and failing tests", 'tests.tests'),
   knowledgeCommand('compare', 'compare the machines where a command fails and passes', 'compare.compare', {
     '<command...>': 'the command and its arguments, after --',

@@ -44,6 +44,7 @@ const FILES = {
   uninstall: () => import('./verbs/uninstall.ts'),
   version: () => import('./verbs/version.ts'),
   versions: () => import('./verbs/versions.ts'),
+  why: () => import('./verbs/why.ts'),
 }
 type Files = { [File in keyof typeof FILES]: Awaited<ReturnType<(typeof FILES)[File]>> }
 

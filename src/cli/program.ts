@@ -54,7 +54,7 @@ function add(program: Command, { about, group, parts, usage, verb }: CommandRow<
   }
   command.hook('preSubcommand', passFlagsOn)
   warnOfRepeats(command)
-  if ('<command...>' in parts) command.passThroughOptions()
+  if ('<command...>' in parts || '[command...]' in parts) command.passThroughOptions()
   else refuseFlagAsValue(command)
   if (takesText(command)) acceptLeadingHyphen(command)
   if (verb)

@@ -2,12 +2,12 @@
  * The main file of the single executable. It unpacks the program into the state directory once, and runs it from there:
  * native modules and threads need files. Only this file has the program's parts as assets.
  */
-import { mkdirSync, statSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { getAsset, getRawAsset } from 'node:sea'
 import { asSwarmError } from '../common/index.ts'
-import { temporaryFolder, userId } from '../common/files/index.ts'
+import { makeTemporaryFolder } from '../common/files/index.ts'
 import { type BuildManifest, makeCopy, programsIn, stateDirOf } from './own-copy.ts'
 import { VERSION } from './version.ts'
 
@@ -47,14 +47,7 @@ function refuse(why: string, next: string): undefined {
   console.error(`error: ${why}\n  next: ${next}`)
 }
 
-/** Returns a private folder inside the temporary folder, and checks it, since others can write to its parent. */
-function findTemporary(): string {
-  const folder = temporaryFolder()
-  mkdirSync(folder, { recursive: true, mode: 0o700 })
-  const { mode, uid } = statSync(folder)
-  if (uid !== userId() || (mode & 0o022) !== 0) throw new Error(`${folder} can be changed by others`)
-  return join(folder, 'program')
-}
+const findTemporary = (): string => join(makeTemporaryFolder(), 'program')
 
 function reasonOf(error: unknown): string {
   const { code, message } = error as NodeJS.ErrnoException

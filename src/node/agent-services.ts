@@ -2,6 +2,7 @@ import { Folders } from '../agents/folders/index.ts'
 import { Capture, Captures, WayResults, Ways } from '../capture/index.ts'
 import { Checks, Exchange } from '../capture/checks/index.ts'
 import { Comparison } from '../capture/comparison/index.ts'
+import { Proofs } from '../capture/proofs/index.ts'
 import { Recorder, SentTexts } from '../capture/recorder/index.ts'
 import { Runs, Upgrades } from '../capture/runs/index.ts'
 import { type NodeId, nodeId } from '../common/index.ts'
@@ -153,6 +154,7 @@ export async function openAgentServices(
     otherNodeOf,
     precedents,
     projects,
+    proofs: new Proofs({ log, checks, upgrades, clock }),
     comparison,
     folders,
     recorder,

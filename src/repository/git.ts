@@ -8,7 +8,7 @@ import { findGitFolders } from './location.ts'
  * The only place that starts Git. Whatever a repository's files and settings say:
  * 1. Git starts at the root, so it enters no bare repository that was committed below it.
  * 2. It runs no file monitor, hook, filter, text conversion, pager or credential helper, and enters no submodule.
- * 3. It writes nothing, and a partial clone downloads nothing.
+ * 3. It writes nothing, except in the temporary copy of `why`, and a partial clone downloads nothing.
  * 4. The user's settings do not change the form of its output.
  */
 
@@ -56,11 +56,14 @@ const OPTIONS: Readonly<Record<string, readonly string[]>> = {
   grep: ['--no-textconv', '--no-color', '--no-line-number', '--no-column'],
 }
 /** Commands that compare the working tree with the index, for which Git would run filters. */
-const COMPARES = new Set(['diff', 'status'])
+const COMPARES = new Set(['checkout', 'diff', 'status'])
 
 /** Variables that name another repository, as those of a hook do, or that change what Git prints or writes. */
 const NOT_INHERITED =
   /^GIT_(?:DIR|WORK_TREE|\w*(?:COMMON_DIR|OBJECT_DIRECTOR\w+|FILE|PATHSPECS)|NAMESPACE|PREFIX|CONFIG|CONFIG_PARAMETERS|DIFF_OPTS|TRACE\w*)$/
+
+export const withoutRepository = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv =>
+  Object.fromEntries(Object.entries(env).filter(([name]) => !NOT_INHERITED.test(name)))
 
 /** The turn of the event loop in which the last call starts Git. */
 let turn = Promise.resolve()
@@ -74,7 +77,7 @@ export async function runGitForBytes(
   const { bytesMax = OUTPUT_BYTES_MAX, hasPatterns, input, msMax = GIT_MS_MAX, repository } = options
   const [command = '', ...rest] = args
   const env = {
-    ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !NOT_INHERITED.test(name))),
+    ...withoutRepository(process.env),
     GIT_CEILING_DIRECTORIES: dirname(root),
     GIT_LITERAL_PATHSPECS: hasPatterns ? '0' : '1',
     GIT_OPTIONAL_LOCKS: '0',

@@ -56,7 +56,7 @@ export async function readMoves(root: string): Promise<readonly Move[]> {
     const reflog = await log('--walk-reflogs', '--format=%H %gd %gs').catch(() => [])
     const isKept = reflog.at(-1)?.[1] === head
     const all = isKept ? reflog : await log('--first-parent', '--format=%H %ct %ce')
-    const user = valueOfSetting(await readGitSettings(root), 'user.email')
+    const user = await readUserEmail(root)
     return all.map(([, commit = '', seconds, text = ''], at) => ({
       commit,
       before: all[at - 1]?.[1],
@@ -66,6 +66,19 @@ export async function readMoves(root: string): Promise<readonly Move[]> {
   }
   return moves.get([join(root, '.git', 'HEAD'), ...listHeadFiles(root)], read).catch(() => [])
 }
+
+/** A move that has made its commit. */
+const MAKES = /^(?:commit|cherry-pick|revert|merge .*: Merge made)|^rebase.*\(pick\)/
+
+/** Returns the commits that were made in this checkout since a time, in milliseconds since 1970. */
+export async function readMadeCommits(root: string, since = 0): Promise<ReadonlySet<string>> {
+  // Times of moves are whole seconds.
+  const made = (await readMoves(root)).filter(({ at, what }) => at > since - 1_000 && MAKES.test(what))
+  return new Set(made.map(({ commit }) => commit))
+}
+
+export const readUserEmail = async (root: string): Promise<string | undefined> =>
+  valueOfSetting(await readGitSettings(root), 'user.email')
 
 /** Returns whether Git has replaced files since a move. A commit and a new branch do not; a stash does. */
 export async function hasSwitchedSince(root: string, last: Move | undefined): Promise<boolean> {

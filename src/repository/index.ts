@@ -5,7 +5,7 @@ export { findProjectNode } from './project-node.ts'
 export { projectFileError, readSettingsFile } from './project-file.ts'
 export { readProjectSettings, readSettingsFiles, readSettingsIn } from './project-settings.ts'
 export { readConfiguration } from './configuration.ts'
-export type { FileChange } from './diffs.ts'
+export { type FileChange, parseDiff } from './diffs.ts'
 export { type ChangedFile, readProjectFile, readTimes } from './files.ts'
 export {
   findDescendant,
@@ -18,10 +18,23 @@ export {
   readCommitTime,
   readFileAt,
   readHead,
+  readMadeCommits,
   readMessages,
   readMoves,
   readRange,
+  readUserEmail,
 } from './history.ts'
 export { findTrackedLines, findTrackedTexts, listFiles, listIgnored, listNotCheckedOut } from './tracked.ts'
 export { listEdits, readEditState } from './working-tree.ts'
-export { type Lineage, type NamedCommit, readBase, readChangedFiles, readLineage } from './lineage.ts'
+export {
+  type Ancestor,
+  type Lineage,
+  type NamedCommit,
+  readAncestors,
+  readBase,
+  readChangedFiles,
+  readCommitsFrom,
+  readEditsPatch,
+  readLineage,
+  readPatches,
+} from './lineage.ts'

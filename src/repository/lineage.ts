@@ -53,3 +53,38 @@ export async function readLineage(root: string, base: string): Promise<Lineage> 
   const [back, ahead] = await Promise.all([log(base), readTips(root).then((tips) => log(...tips, `^${base}`))])
   return { back, ahead }
 }
+
+export interface Ancestor extends NamedCommit {
+  readonly parents: readonly string[]
+  readonly author: string
+  readonly email: string
+  /** Milliseconds since 1970. */
+  readonly at: number
+}
+
+/** Returns a commit and its first parents, the newest first. */
+export async function readAncestors(root: string, tip: string, countMax: number): Promise<readonly Ancestor[]> {
+  const format = '--format=%H%x02%P%x02%aN%x02%ae%x02%ct%x02%s'
+  const listed = await tryGit(root, ['log', `-${countMax}`, '--first-parent', format, '--end-of-options', tip, '--'])
+  return (listed.match(/.+/g) ?? []).map((line) => {
+    const [id = '', parents = '', author = '', email = '', seconds, subject = ''] = line.split('\x02')
+    return { id, parents: parents.match(/\w+/g) ?? [], author, email, at: Number(seconds) * 1_000, subject }
+  })
+}
+
+/** Returns a commit and all after it that the checkout has; none if it lacks that commit. */
+export async function readCommitsFrom(root: string, commit: string, head: string): Promise<ReadonlySet<string>> {
+  const later = (await tryGit(root, ['rev-list', '--ancestry-path', `${commit}..${head}`, '--'])).match(/\w+/g) ?? []
+  return new Set(later.length > 0 || commit === head ? [commit, ...later] : [])
+}
+
+/** Returns the patch of each commit after `from`, with its message. A merge has all that it brings. */
+export async function readPatches(root: string, from: string, to: string): Promise<ReadonlyMap<string, string>> {
+  const options = ['--first-parent', '-m', '-p', '-U0', '--no-renames', '--format=%x01%H %B']
+  const log = await tryGit(root, ['log', ...options, `${from}..${to}`, '--'])
+  return new Map(log.split('\x01').map((entry) => [entry.slice(0, entry.indexOf(' ')), entry]))
+}
+
+/** Returns the patch of the uncommitted edits of tracked files. */
+export const readEditsPatch = (root: string): Promise<string> =>
+  tryGit(root, ['diff', '-U0', '--no-renames', 'HEAD', '--'])

@@ -12,6 +12,7 @@ import type { GatewayParts } from '../../src/api/gateway/parts.ts'
 import { Load } from '../../src/api/http/load.ts'
 import { Capture, type Ways } from '../../src/capture/index.ts'
 import { Checks } from '../../src/capture/checks/index.ts'
+import { Proofs } from '../../src/capture/proofs/index.ts'
 import { Recorder, SentTexts } from '../../src/capture/recorder/index.ts'
 import { problemOf } from '../../src/node/engine/context/index.ts'
 import { CommandLog } from '../../src/node/storage/index.ts'
@@ -147,6 +148,7 @@ export function gatewayBench({
   const capture = behind.capture instanceof Capture ? behind.capture : { ...NO_CAPTURE, ...behind.capture }
   const ways = { ...NO_WAYS, ...behind.ways }
   const checks = new Checks({ db: localDb(), clock, self: { id: 'n_1', name: 'alpha' }, isShared: () => true })
+  const log = new CommandLog(localDb())
   const texts = new SentTexts(localDb().table('texts'), clock)
   const parts: GatewayParts = {
     ask: (question) => {
@@ -214,11 +216,12 @@ export function gatewayBench({
     },
     texts,
     checks,
+    proofs: new Proofs({ log, checks, upgrades: { add: () => {} }, clock }),
     recorder: new Recorder({
       checks,
       texts,
       captures: { fixedErrors: () => new Set() },
-      log: new CommandLog(localDb()),
+      log,
       capture,
       ways,
       comparison: {

@@ -3,11 +3,12 @@ import { type Deadline, gather, inPrecedence, type Precedence } from '../finding
 import { verdictOf } from '../items/index.ts'
 import type { AnswerParts } from '../parts.ts'
 import type { Answer } from '../schemas/index.ts'
+import { experiment, isExplanation } from './experiment.ts'
 import type { FailureFinding, FailureQuestion } from './finding.ts'
 import { builtInFixes, changes, pageFixes, peers, teamFixes, ways } from './sources.ts'
 import { fieldsOfTests, testedParts, testFixes, verdicts } from './tests.ts'
 
-const SOURCES = [verdicts, changes, ways, teamFixes, testFixes, pageFixes, builtInFixes, peers]
+const SOURCES = [verdicts, changes, ways, teamFixes, testFixes, pageFixes, builtInFixes, peers, experiment]
 
 /** `flaky`: all failed tests are. `team`: a known fix of the team. `match`: a possible or unconfirmed one. `outdated`: an item whose page was edited. */
 const PRECEDENCE: Precedence<string> = [
@@ -20,7 +21,7 @@ const PRECEDENCE: Precedence<string> = [
   { kinds: ['team'], hides: ['page', 'peers'] },
   { kinds: ['page'], hides: ['match', 'built-in', 'peers'] },
   { kinds: ['match', 'built-in'] },
-  { kinds: ['peers'] },
+  { kinds: ['peers', 'experiment'] },
 ]
 
 /** The deadline for a person or a tool that has asked. Milliseconds. */
@@ -63,8 +64,9 @@ export async function withEnvironment(question: FailureQuestion): Promise<Failur
 /** Possible matches and built-in fixes were ranked together, and keep that order. */
 function inOrder(all: readonly FailureFinding[]): readonly FailureFinding[] {
   const rankOf = ({ fix, from }: FailureFinding): number => from?.fixes.findIndex((one) => one === fix) ?? 0
+  const wanted = all.some(isExplanation) ? all.filter(({ kind }) => kind !== 'experiment') : all
   return inPrecedence(
-    all.toSorted((a, b) => rankOf(a) - rankOf(b)),
+    wanted.toSorted((a, b) => rankOf(a) - rankOf(b)),
     PRECEDENCE,
   )
 }

@@ -1,4 +1,4 @@
-import { isCheckRun, judge, type JudgedTest, unjudged, wholeCommand } from '../../capture/checks/index.ts'
+import { judge, type JudgedTest, unjudged, wholeCommand } from '../../capture/checks/index.ts'
 import { plainCommand, readRunKey } from '../../capture/runs/index.ts'
 import { firstChars, isUserQuestion } from '../../common/index.ts'
 import { redactOutput } from '../../privacy/safety/index.ts'
@@ -53,9 +53,7 @@ async function verdictsOf({
 }: AskedFailure): Promise<readonly (readonly JudgedTest[])[]> {
   const { agent, folder, ran, shell } = question
   const place = question.place && plainCommand(question.place)
-  const isWanted = tested.some(
-    ({ report }) => report.failed.length > 0 || (place && isCheckRun(place.command, report)),
-  )
+  const isWanted = place !== undefined || tested.some(({ report }) => report.failed.length > 0)
   if (folder === undefined || !isUserQuestion(agent) || !isWanted) return []
   const keys = readRunKey(place ?? { command: '', cwd: folder })
   const [history, { command }] = await Promise.all([
@@ -69,8 +67,9 @@ async function verdictsOf({
   const judged = tested.map(async ({ job, report }) => {
     const key = place && !job ? command : ''
     // A command that has never passed may be no check of this project.
-    const hasPassed = history.machines.some(({ runs }) => runs.some((run) => run.key === key && run.end === 'passed'))
-    const isWhole = place && report.runner === '' && hasPassed
+    const runs = history.machines.flatMap((of) => of.runs.filter((run) => run.key === key))
+    const isUsual = report.runner === '' && runs.some(({ end }) => end === 'passed')
+    const isWhole = place && report.failed.length === 0 && (isUsual || runs.some(({ proof }) => proof))
     const tests = isWhole ? wholeCommand(place.command, key, await problem) : report.failed
     const all = await judge(
       {
@@ -85,7 +84,7 @@ async function verdictsOf({
       },
       history,
     )
-    return isWhole ? all.filter(({ why }) => why) : all
+    return isWhole ? all.filter(({ proven, why }) => (isUsual ? why : proven)) : all
   })
   return Promise.all(judged)
 }

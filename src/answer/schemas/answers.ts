@@ -177,6 +177,7 @@ const TestVerdict = z.object({
   message: z.string().describe('The first line of its error.'),
   why: z.string().optional().describe('The evidence, in words.'),
   excused: z.literal(true).optional().describe("It has also failed without the asker's change, or passes elsewhere."),
+  proven: z.literal(true).optional().describe('The evidence is an experiment of `mcp-swarm why`.'),
   seen: z
     .object({ by: z.string(), at: z.string(), commit: z.string() })
     .optional()

@@ -7,7 +7,7 @@ import type { AnswerParts, TeamKnowledge } from '../parts.ts'
 
 /** The parts of a node that answers use. */
 export interface LocalParts extends Required<
-  Pick<AnswerParts, 'clones' | 'comparison' | 'precedents' | 'readErrors' | 'ways'>
+  Pick<AnswerParts, 'clones' | 'comparison' | 'precedents' | 'proofs' | 'readErrors' | 'ways'>
 > {
   readonly ask: Ask
   /** Asks the engine without counting or remembering the question. */
@@ -20,7 +20,8 @@ export interface LocalParts extends Required<
 
 /** Returns what the node of this machine knows. */
 export function onThisNode(parts: LocalParts): AnswerParts {
-  const { ask, askAgain, checks, clones, comparison, log, memory, precedents, readErrors, reports, ways } = parts
+  const { ask, askAgain, checks, clones, comparison, log, memory, precedents, proofs, readErrors, reports, ways } =
+    parts
   const team: TeamKnowledge = {
     resolve: (input) => ask('resolve', input),
     guide: (input) => ask('guide', input),
@@ -38,5 +39,5 @@ export function onThisNode(parts: LocalParts): AnswerParts {
     },
     peers: (answer, origin) => reports.elsewhere(answer, origin),
   }
-  return { team, clones, comparison, precedents, readErrors, ways, warn: (text) => log('warn', text) }
+  return { team, clones, comparison, precedents, proofs, readErrors, ways, warn: (text) => log('warn', text) }
 }

@@ -4,6 +4,7 @@ import type { LocalParts } from '../../answer/index.ts'
 import type { Capture, Ways } from '../../capture/index.ts'
 import { Checks } from '../../capture/checks/index.ts'
 import type { Comparison } from '../../capture/comparison/index.ts'
+import type { Proofs } from '../../capture/proofs/index.ts'
 import type { Recorder, SentTexts } from '../../capture/recorder/index.ts'
 import type { AuditEvent, AuditFilter, AuditPage, Clock, LogLevel, Visibility } from '../../common/index.ts'
 import type { Ask } from '../../node/engine/index.ts'
@@ -110,6 +111,7 @@ export interface NodeParts extends Pick<LocalParts, 'clones' | 'readErrors'> {
   readonly reports: Pick<Reports, 'all' | 'elsewhere' | 'errorsSharedOf' | 'stages'>
   readonly checks: Pick<Checks, 'add' | 'history' | 'streakOf' | 'summaries' | 'summarise'>
   readonly comparison: Pick<Comparison, 'changed' | 'compare' | 'forecast' | 'solved'>
+  readonly proofs: Pick<Proofs, 'background' | 'lastFailed' | 'lastPass' | 'record'>
   readonly folders: Pick<Folders, 'add' | 'confirm' | 'key' | 'list' | 'remove'>
   readonly memory: MemoryPort
   readonly recorder: Pick<Recorder, 'editing' | 'ended' | 'flaked' | 'obstacles' | 'settled' | 'starting'>

@@ -21,6 +21,7 @@ import { runsOperations } from './runs.ts'
 import { servedOperations } from './served.ts'
 import { staleOperations } from './stale.ts'
 import { swarmOperations } from './swarm.ts'
+import { experimentsOperations } from './experiments.ts'
 import { testsOperations } from './tests.ts'
 import { transferOperations } from './transfer.ts'
 import { trustOperations } from './trust.ts'
@@ -34,6 +35,7 @@ const BY_TAG = {
     ...hooksOperations,
     ...runsOperations,
     ...testsOperations,
+    ...experimentsOperations,
     ...trustOperations,
     ...itemsOperations,
     ...staleOperations,

@@ -1,6 +1,6 @@
 import { type CheckRun, seriesOf, showsPass } from './run.ts'
 
-/* Finds the tests that have failed, passed and failed again with nothing changed, or whose runner says that they are flaky. */
+/* Finds the tests that have failed, passed and failed again with nothing changed, or that their runner or `why` has found flaky. */
 
 export interface Flake<Run extends CheckRun = CheckRun> {
   readonly id: string
@@ -32,6 +32,9 @@ export function flakesIn<Run extends CheckRun>(
       const passes = some.filter(
         (run) => showsPass(run, id, failed.runner) && (run.end === 'passed' || run.ran === failed.ran),
       )
+      const { failed: failures = 0, passed = 0 } = failed.proof ?? {}
+      const times = (length: number): readonly Run[] => Array.from({ length }, () => failed)
+      if (passed > 0) return { id, error, name, failures: times(failures), passes: times(passed) }
       const retried = same.flatMap(({ isRetried, run }) => (isRetried ? run : []))
       const isProven = error !== '' && passes.some(({ at }) => at > failed.at && at < last.run.at)
       return isProven || retried.length > 0

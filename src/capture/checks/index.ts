@@ -1,6 +1,17 @@
 export { Checks, type Observation } from './checks.ts'
 export { Exchange, SummaryOffer, WantedSummaries } from './exchange.ts'
 export { type RunHistory, judge, type JudgedTest, unjudged } from './judge.ts'
-export { isCheckRun, observe, type EndedCheck, readCode, shapesOf, wholeCommand, withNames } from './observe.ts'
-export { CheckRun, hash, SharedFacts, Summary } from './run.ts'
+export {
+  isCheck,
+  isCheckRun,
+  observe,
+  type EndedCheck,
+  readCode,
+  shapesOf,
+  sharedFactsOf,
+  wholeCommand,
+  withNames,
+} from './observe.ts'
+export { CheckRun, hash, Proof, SharedFacts, Summary } from './run.ts'
 export { Trouble, troublesIn } from './troubles.ts'
+export { flakesIn } from './flakes.ts'

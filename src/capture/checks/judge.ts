@@ -1,7 +1,14 @@
 import type { TestVerdict } from '../../answer/schemas/index.ts'
 import { ago, counted, firstChars, HOUR_MS, lazily } from '../../common/index.ts'
 import { inbound } from '../../privacy/safety/index.ts'
-import { findRoot, type NamedCommit, readLineage, readMoves } from '../../repository/index.ts'
+import {
+  findRoot,
+  type NamedCommit,
+  readAncestors,
+  readCommitsFrom,
+  readLineage,
+  readMadeCommits,
+} from '../../repository/index.ts'
 import type { FailedTest, TestReport } from '../../resolve/index.ts'
 import { type CommandPlace, type Difference, differencesBetween, type Facts, readFacts } from '../runs/index.ts'
 import { type CheckedCode, hashOfFacts, readCode, resultOf, sharedFactsOf, VERSIONS_MS_MAX } from './observe.ts'
@@ -39,8 +46,6 @@ export type JudgedTest = TestVerdict & { readonly isNews?: boolean }
 
 /** Without a session, a person's own work is what they have committed within a working day. */
 const WORKING_MS = 8 * HOUR_MS
-/** A move of the reflog that has made its commit. */
-const MAKES = /^(?:commit|cherry-pick|revert|merge .*: Merge made)|^rebase.*\(pick\)/
 const VERSIONS = { versionsMsMax: VERSIONS_MS_MAX, waitMs: 500 }
 const DIFFERENCES_MAX = 4
 const SUBJECT_CHARS = 60
@@ -55,6 +60,8 @@ const VERDICTS = {
   new: 'new',
   'own-commit': 'new',
   before: 'before',
+  proven: 'before',
+  'proven-own': 'new',
   elsewhere: 'unknown',
 } as const satisfies Record<TestFinding['is'], TestVerdict['verdict']>
 
@@ -81,15 +88,22 @@ export async function judge(
   const machine = isOfBuild ? '' : self
   const asked = { ...result, ...code, at, ms: 0, environment: hashOfFacts(facts ?? {}), streak, machine }
   const ancestry = lazily(() => readAncestry(root, code, question))
+  const since = async (commit: string) => {
+    const [[first], ids] = await Promise.all([
+      readAncestors(root, commit, 1),
+      readCommitsFrom(root, commit, code.head),
+    ])
+    return first && ids.size > 0 ? { first, ids } : undefined
+  }
   const flakes = flakesFor(asked, machines)
   const isOtherSetup = (one: Sighting): boolean =>
     facts !== undefined && differencesFrom(one, facts).valued.length > 0
   const judged = tests.map(async (test, place): Promise<JudgedTest> => {
     const sightings = place < FAILED_MAX ? evidence.sightings(test) : []
-    const found = await findingFor(test, { asked, ancestry, flakes, isOtherSetup, sightings })
+    const found = await findingFor(test, { asked, ancestry, flakes, isOtherSetup, sightings, since })
     if (!('seen' in found)) return unjudged(test)
     const { of, run } = found.seen
-    const excused = ['flaky', 'here', 'before', 'elsewhere'].includes(found.is)
+    const excused = ['flaky', 'here', 'before', 'proven', 'elsewhere'].includes(found.is)
     const differences =
       found.is === 'here' && facts ? Object.values(differencesFrom(found.seen, facts)).flat() : undefined
     return {
@@ -97,6 +111,7 @@ export async function judge(
       verdict: VERDICTS[found.is],
       why: wordsFor(found, (one) => whoSaw(one, self, at), differences),
       ...(excused && { excused }),
+      ...(run.proof && { proven: true }),
       seen: { by: of.by, at: new Date(run.at).toISOString(), commit: run.head },
       ...('commits' in found && { commits: found.commits.map(({ id }) => id) }),
       ...(found.is === 'before' && found.mended && { mended: found.mended.run.head }),
@@ -112,10 +127,8 @@ async function readAncestry(
   { edits, head, base = head }: CheckedCode,
   { isCommitOwn, since = Date.now() - WORKING_MS }: TestQuestion,
 ): Promise<Ancestry> {
-  const [lineage, moves] = await Promise.all([readLineage(root, base), readMoves(root)])
-  // Times of moves are whole seconds.
-  const made = moves.filter(({ at, what }) => at > since - 1_000 && MAKES.test(what)).map(({ commit }) => commit)
-  return { ...lineage, own: new Set(isCommitOwn && !edits ? [head] : made) }
+  const [lineage, made] = await Promise.all([readLineage(root, base), readMadeCommits(root, since)])
+  return { ...lineage, own: isCommitOwn && !edits ? new Set([head]) : made }
 }
 
 /** Returns what differs from a machine on which a test passes: values first, and then variables that only one has. */
@@ -170,6 +183,13 @@ function wordsFor(
       return `passed at ${commit}, before your edits`
     case 'own-commit':
       return `passed at ${commit}, before your own work: ${named(found.commits)}`
+    case 'proven':
+    case 'proven-own': {
+      const packages = found.seen.run.proof?.packages
+        ?.map(({ from, name, to }) => `${name} ${from} → ${to}`)
+        .join(', ')
+      return `broke with ${packages ? `${packages} in ` : ''}${named(found.commits)}; proven by experiment${by}`
+    }
     case 'before': {
       const since = found.commits.length > 0 ? `; since ${named(found.commits)}` : ''
       const mended = found.mended ? `; passes again at ${short(found.mended.run.head)}${who(found.mended)}` : ''

@@ -16,10 +16,13 @@ export type CheckedCode = Pick<CheckRun, 'base' | 'edits' | 'head' | 'work'>
 export const VERSIONS_MS_MAX = 600_000
 
 /** A command whose result says whether a project is sound, although it runs no tests. */
-const CHECK = /\b(?:\w*test\w*|spec|lint|check|typecheck|tsc|vet|clippy|mypy|build|compile|verify|make)\b/
+const CHECK =
+  /\b(?:\w*test\w*|jest|mocha|\w*spec|\w*lint|check|typecheck|tsc|vet|clippy|mypy|build|compile|verify|make)\b/
 
 /** A line that runs on other code than it leaves behind. */
 const SWITCHES = /\bgit (?:stash|checkout|switch|restore|reset)\b/
+
+export const isCheck = (command: string): boolean => CHECK.test(command)
 
 export const isCheckRun = (command: string, { runner }: TestReport): boolean =>
   (runner !== '' || CHECK.test(command)) && !SWITCHES.test(command)

@@ -11,6 +11,19 @@ export const SHARED_MAX = { runs: 200, failures: 1_500, environments: 8 } as con
 
 export const hash = z.string().regex(/^\w{0,64}$/)
 
+const version = z.string().regex(/^[\w.+-]{1,60}$/)
+/** What `why` has proven: the commit and the packages that began a failure, or how often a flaky test failed and passed. */
+export const Proof = z.object({
+  commit: hash.optional(),
+  packages: z
+    .array(z.object({ name: z.string().regex(/^[@\w./-]{1,200}$/), from: version, to: version }))
+    .max(10)
+    .optional(),
+  failed: z.int().min(1).max(1_000).optional(),
+  passed: z.int().min(1).max(1_000).optional(),
+})
+export type Proof = DeepReadonly<z.output<typeof Proof>>
+
 export const CheckRun = z.object({
   /** Its end, milliseconds since 1970, and its duration. */
   at: z.number(),
@@ -35,6 +48,8 @@ export const CheckRun = z.object({
   environment: hash,
   /** Equal for runs of one command with no step between them. */
   streak: z.number(),
+  /** Set if it stands for all runs of an experiment. */
+  proof: Proof.optional(),
 })
 export type CheckRun = DeepReadonly<z.output<typeof CheckRun>>
 

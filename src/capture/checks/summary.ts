@@ -4,8 +4,9 @@ import { type CheckRun, SHARED_MAX } from './run.ts'
 /** Runs that are shared for one flake, and for all. */
 const OF_FLAKE_MAX = 12
 const OF_FLAKES_MAX = SHARED_MAX.runs / 2
+const PROOFS_MAX = 20
 
-/** Returns the runs that colleagues need, the oldest first: those that prove a flake, and the newest on each commit. */
+/** Returns the runs that colleagues need, the oldest first: proofs, those that show a flake, and the newest on each commit. */
 export function runsToShare<Run extends CheckRun>(runs: readonly Run[]): readonly Run[] {
   const ofFlakes = flakesIn(runs).flatMap(({ failures, passes }) => [
     ...failures.slice(0, OF_FLAKE_MAX / 2 - 1),
@@ -14,6 +15,7 @@ export function runsToShare<Run extends CheckRun>(runs: readonly Run[]): readonl
   ])
   const newest = new Map(runs.map((run) => [[run.key, run.head, run.edits === '', run.end === 'cut'].join(), run]))
   const wanted = new Set([
+    ...runs.filter(({ proof }) => proof).slice(-PROOFS_MAX),
     ...[...new Set(ofFlakes)].slice(-OF_FLAKES_MAX),
     ...[...newest.values()].sort((a, b) => b.at - a.at),
   ])

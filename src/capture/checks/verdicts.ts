@@ -28,7 +28,11 @@ export type TestFinding =
   | { readonly is: 'nothing' | 'retried' }
   | { readonly is: 'flaky'; readonly seen: Sighting; readonly failed: number; readonly of: number }
   | { readonly is: 'here' | 'same-code' | 'steady' | 'new'; readonly seen: Sighting }
-  | { readonly is: 'own-commit'; readonly seen: Sighting; readonly commits: readonly NamedCommit[] }
+  | {
+      readonly is: 'own-commit' | 'proven' | 'proven-own'
+      readonly seen: Sighting
+      readonly commits: readonly NamedCommit[]
+    }
   | {
       readonly is: 'before'
       readonly seen: Sighting
@@ -108,6 +112,10 @@ export interface Case {
   readonly isOtherSetup?: (one: Sighting) => boolean
   /** Called only if a commit has to be named. */
   readonly ancestry: () => Promise<Ancestry>
+  /** Returns a commit of the asker's checkout with the ids of those from it on; undefined if the checkout lacks it. */
+  readonly since?: (
+    commit: string,
+  ) => Promise<{ readonly first: NamedCommit; readonly ids: ReadonlySet<string> } | undefined>
 }
 
 export async function findingFor(test: Test, given: Case): Promise<TestFinding> {
@@ -138,7 +146,18 @@ export async function findingFor(test: Test, given: Case): Promise<TestFinding> 
   if (otherPass && !ownPass) return { is: 'here', seen: otherPass }
   if (ownPass && (own.at(-1) === ownPass || (asked.edits === '' && asked.head === asked.base)))
     return { is: 'same-code', seen: ownPass }
-  return sightings.length === 0 ? { is: 'nothing' } : ((await atBase(test, given)) ?? elsewhere(test, given))
+  if (sightings.length === 0) return { is: 'nothing' }
+  return (await proven(test, given)) ?? (await atBase(test, given)) ?? elsewhere(test, given)
+}
+
+/** Finds a culprit that `why` has proven, unless the test has passed at a later commit that the asker has. */
+async function proven(test: Test, { ancestry, asked, sightings, since }: Case): Promise<TestFinding | undefined> {
+  const seen = sightings.findLast(({ error, run }) => error === test.error && run.proof?.commit)
+  const found = seen && (await since?.(seen.run.head))
+  if (!found || sightings.some((one) => hasPassed(one) && isClean(one) && found.ids.has(one.run.head)))
+    return undefined
+  const isOwn = !found.ids.has(asked.base ?? asked.head) || (await ancestry()).own.has(seen.run.head)
+  return { is: isOwn ? 'proven-own' : 'proven', seen, commits: [found.first] }
 }
 
 /** Judges by the clean checkouts of the asker's base. The asker's own machine decides; else all others must agree. */

@@ -25,12 +25,13 @@ export {
   withoutPackages,
 } from './facts.ts'
 export { isSameEnvironment, type PackageUpgrade, type Run, Runs } from './runs.ts'
-export { type Difference, differencesBetween } from './suspects.ts'
+export { type Difference, differencesBetween, differenceText } from './suspects.ts'
 export {
   type Changes,
   changesBetween,
   type Forecast,
   forecastOf,
+  levelOf,
   mostImportant,
   tagsOf,
   tagsToFind,

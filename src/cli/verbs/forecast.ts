@@ -184,8 +184,18 @@ function readBoth(before: string, after: string): ComparedFile {
 async function readChanged(range = 'HEAD'): Promise<readonly ComparedFile[]> {
   const files = await readLockfileChanges(range)
   if (!files) say('Git tracks no supported lockfile here. To compare two files: mcp-swarm forecast OLD NEW')
-  return (files ?? []).map((one) => {
-    const replaced = files?.find(
+  return withOldFiles(files ?? [])
+}
+
+/** Returns the packages whose versions differ in the lockfiles of a revision or range. */
+export const readUpgrades = async (range: string) =>
+  withOldFiles((await readLockfileChanges(range)) ?? []).flatMap((one) =>
+    Object.entries(changesOf(one).changes).map(([name, [from, to]]) => ({ file: one.file, name, from, to })),
+  )
+
+function withOldFiles(files: readonly LockfileChange[]): readonly ComparedFile[] {
+  return files.map((one) => {
+    const replaced = files.find(
       ({ after, file }) =>
         after === '' &&
         dirname(file) === dirname(one.file) &&

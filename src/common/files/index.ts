@@ -23,6 +23,7 @@ export {
   isProjectNode,
   isWithin,
   listAncestors,
+  makeTemporaryFolder,
   newKeyCommand,
   nodeFlags,
   type NodePaths,

@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs'
+import { existsSync, mkdirSync, statSync } from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
 import { shellWord, shortHash } from '../index.ts'
@@ -16,6 +16,17 @@ export const userId = (): number => process.geteuid?.() ?? -1
 
 /** Returns this user's folder inside the system's temporary one. */
 export const temporaryFolder = (): string => join(tmpdir(), `mcp-swarm-${userId()}`)
+
+/** Creates that folder, and checks it, since others can write to its parent. */
+export function makeTemporaryFolder(): string {
+  const folder = temporaryFolder()
+  mkdirSync(folder, { recursive: true, mode: 0o700 })
+  const { mode, uid } = statSync(folder)
+  // On Windows each user has a temporary folder of their own.
+  if (process.platform !== 'win32' && (uid !== userId() || (mode & 0o022) !== 0))
+    throw new Error(`${folder} can be changed by others`)
+  return folder
+}
 
 /** The files of one user on one machine. */
 export type StatePaths = Readonly<ReturnType<typeof statePaths>>

@@ -14,4 +14,4 @@ export { compareWithDefaultBranch, hasUpgraded, type LockfileChange, readLockfil
 export { inspectPackages, type PackageLinks } from './imports.ts'
 export { findActiveSitePackages, pythonName } from './python.ts'
 export { programOfTool, readRuntimes, readSystem } from './runtimes.ts'
-export { locatePaths, packageOfPath } from './workspaces.ts'
+export { listMembers, locatePaths, packageOfPath } from './workspaces.ts'

@@ -1,1 +1,2 @@
 export { Precedents } from './precedents.ts'
+export { namesIn, wordsIn } from './terms.ts'

@@ -1,0 +1,1 @@
+export { Background, Experiment, Proofs, whyNotRepeat } from './proofs.ts'

@@ -1,0 +1,2 @@
+export { Copy } from './copy.ts'
+export { type Execute, Installed, isPackageFile, type PackageGroup } from './installed.ts'
