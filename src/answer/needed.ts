@@ -1,4 +1,4 @@
-import { type PackageUpgrade, tagsToFind } from '../capture/runs/index.ts'
+import { namesSeveral, type PackageUpgrade, tagsToFind } from '../capture/runs/index.ts'
 import { firstChars, oneLine } from '../common/index.ts'
 import { isOffered, type ItemView } from '../knowledge/items/index.ts'
 import type { Ask } from '../node/engine/index.ts'
@@ -32,7 +32,7 @@ export async function neededAfter(
   const items = pages
     .flatMap((page) => page?.items ?? [])
     .filter((item) => isSuggested(item, projects) && needsNoWarning(item) && item.destructive.length === 0)
-    .flatMap((item) => (item.newer || isLeftOut(item) ? [] : item))
+    .flatMap((item) => (item.newer || isLeftOut(item) || namesSeveral(item.tags ?? []) ? [] : item))
   const told = ({ origin, solution }: (typeof items)[number]): number =>
     2 * Number(solution?.cause !== undefined) + Number(origin?.commit !== undefined)
   const lines = items

@@ -88,10 +88,16 @@ export interface CommandRun extends Attempt, Pick<Period, 'isLate' | 'isUnfinish
   readonly mode?: CaptureMode | undefined
   /** Names of its variables, and `PATH=…`. Hooks of agents do not send them. */
   readonly shell?: ReadonlySet<string> | undefined
-  /** Tags for the fixes that this success proves: the upgrade that they answer. */
-  readonly tags?: Promise<readonly string[] | undefined> | undefined
+  /** Set if this success ends a failure after an upgrade. */
+  readonly repair?: Promise<UpgradeRepair | undefined> | undefined
   /** Path of the agent's record of the session. */
   readonly transcript?: unknown
+}
+
+/** Returns the tags of the upgrade that a fix with this patch answers, and a function to call when the fix is saved. */
+export type UpgradeRepair = (patch?: string) => {
+  readonly tags: readonly string[] | undefined
+  readonly saved: (item: ItemId) => void
 }
 
 /** Result of a command that succeeded. */
@@ -142,6 +148,8 @@ interface Parts {
   readonly visibility?: Visibility
   /** Returns the setting `capture` for a folder. */
   readonly modeOf: (folder: string) => Promise<CaptureMode>
+  /** Called with the words of a lesson, which may name the upgrade that its fix answers. */
+  readonly explained?: (item: ItemId, words: string, place: FixFolders) => Promise<void>
 }
 
 /** What the node keeps with an open failure. */
@@ -158,7 +166,7 @@ interface Recorded {
   /** The snapshot of the project. Without one, no new fix is saved. */
   snapshot?: ProjectSnapshot | undefined
   installed?: Versions
-  tags?: readonly string[] | undefined
+  repair?: UpgradeRepair | undefined
   /** Paths that people delete so that a command makes them again, and whether one was deleted between commands. */
   rebuilt: readonly string[]
   isReset?: boolean
@@ -358,7 +366,7 @@ export class Capture {
     using _snapshots = this.#holdSnapshots()
     const line = resolveCommandLinks(given)
     const ended = this.#failures.passed(line, this.#ended(line))
-    for (const one of ended) [one.tags] = await Promise.all([given.tags, one.ready])
+    for (const one of ended) [one.repair] = await Promise.all([given.repair, one.ready])
     const all: Captured[] = []
     for (const [at, failure] of ended.entries()) {
       const next = failure.next ? undefined : ended[at + 1]
@@ -440,7 +448,7 @@ export class Capture {
       return { text: `Save what fixed ${quoted(ran.command)} (${causeInWords(cause)})?`, draft: id }
     }
     if (mode === 'ask') return undefined
-    this.#wantLesson(failure, false, async ({ cause: why, remedy }) => {
+    this.#wantLesson(failure, place, false, async ({ cause: why, remedy }) => {
       const action = `${remedy ?? why}${found === 'unsafe' ? ` ${WITHHELD}` : ''}`
       const fix = { kind: 'fix', error: failure.output, action, ...(remedy && { cause: why }) } as const
       const saved = await this.#save(failure, { ...fix, source: 'agent' }, place)
@@ -462,7 +470,7 @@ export class Capture {
     const { duplicate, id: item, visibility, waits } = saved
     const where = WHERE[waits ? 'waits' : visibility]
     if (mayAsk && !duplicate && (cause.files.length > 0 || steps.length > 1)) {
-      this.#wantLesson(failure, true, async ({ cause: why, remedy }) => {
+      this.#wantLesson(failure, place, true, async ({ cause: why, remedy }) => {
         const solution = { cause: remedy ? `${why} Remedy: ${remedy}` : why }
         const change = removeOwnSecrets({ solution }, ran.cwd).value
         const amended = await this.#parts.boundary.amend(item, change, place)
@@ -479,20 +487,31 @@ export class Capture {
     }
   }
 
-  #wantLesson({ id, last }: FollowedFailure, isRepeatable: boolean, save: WantedLesson['save']): void {
+  #wantLesson(
+    { id, last }: FollowedFailure,
+    place: FixFolders,
+    isRepeatable: boolean,
+    write: WantedLesson['save'],
+  ): void {
+    const save = async (lesson: Lesson): Promise<Taught | undefined> => {
+      const taught = await write(lesson)
+      if (taught) await this.#parts.explained?.(taught.item, `${lesson.cause}\n${lesson.remedy ?? ''}`, place)
+      return taught
+    }
     this.#lessons.set(id, { save, isRepeatable, offeredAt: last.session ? undefined : this.#parts.clock.now() })
   }
 
   /** Saves a fix with its verified outcome, unless someone has deleted the same one before. */
   async #save(failure: FollowedFailure, fix: NewItem, place: FixFolders) {
-    const { id, installed, last, narrowest, tags } = failure
+    const { id, installed, last, narrowest, repair } = failure
+    const upgrade = repair?.(fix.patch)
     const { boundary, captures } = this.#parts
     const visibility = narrowestOf([narrowest, last.visibility, this.#parts.visibility])
     const item = {
       visibility,
       ...removeOwnSecrets(fix, last.cwd).value,
       installed,
-      tags: tags && [...tags],
+      tags: upgrade?.tags && [...upgrade.tags],
       project: last.project,
       agent: last.agent,
     }
@@ -501,6 +520,7 @@ export class Capture {
       throw error
     })
     if (saved.kept) return void captures.update(id, 'deleted')
+    upgrade?.saved(saved.id)
     await boundary.report({ of: saved.id, result: 'worked', verified: true, agent: last.agent }, place)
     this.#remember(failure, saved.id, true)
     return saved

@@ -1,6 +1,6 @@
 export { readEndInSession, textIn } from '../agents/clients/index.ts'
 export { isOtherFix, narrowestIn } from './applied.ts'
-export { Capture, type CaptureMode, type Captured, type CommandRun } from './capture.ts'
+export { Capture, type CaptureMode, type Captured, type CommandRun, type UpgradeRepair } from './capture.ts'
 export { causeInWords, fixOf } from './fix.ts'
 export { readGitFixes } from './git-fixes.ts'
 export {

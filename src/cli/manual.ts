@@ -69,9 +69,9 @@ A difference is named if it has a link to the error, or if it alone separates at
 $ mcp-swarm compare -- npm test
 npm test fails on 2 machines and passes on 3
   fails on 2 machines with node 24.3.0, passes on 3 machines with node 24.2.0`,
-  forecast: `For each package that changed in a lockfile, it shows whether commands failed right after the same upgrade on the connected machines, and the fixes that others needed.
+  forecast: `For each package that changed in a lockfile, it shows in how many projects the same upgrade was the culprit of a failure on the connected machines, and the fixes that others needed.
 
-It compares the working tree with the last commit, two revisions (main...HEAD), or two files. The failures are those that "run" and the hooks of agents recorded. Indirect dependencies count too; a Git dependency of Mix counts if its tag is a version. A failure counts only if the package has a link to its error, and one that goes away without a recorded change does not count. Members that are offline are named. Other machines are asked only in a team project, and do not answer a guest.
+It compares the working tree with the last commit, two revisions (main...HEAD), or two files. The failures are those that "run" and the hooks of agents recorded. Indirect dependencies count too; a Git dependency of Mix counts if its tag is a version. A package is the culprit if an experiment proved it, if putting it back ended the failure, or if it is the one upgrade that the repaired files import or that the lesson or commit names. Members that are offline are named. Other machines are asked only in a team project, and do not answer a guest.
 
 On GitHub the result also appears as an annotation of the lockfile. The exit code is 0 whatever is found.
 

@@ -46,6 +46,7 @@ export async function openAgentServices(
 ) {
   const { clock, config, name, onStop, paths, remark, state } = context
   const [log, captures] = [new CommandLog(local), new Captures(local.table('captures'))]
+  const upgrades = new Upgrades(clock, local.table('upgrades'))
   const team = await openProjects(context, {
     ask,
     captures,
@@ -55,6 +56,7 @@ export async function openAgentServices(
     self,
     sharing,
     tag,
+    upgrades,
   })
   const capture = new Capture({
     ask,
@@ -62,6 +64,7 @@ export async function openAgentServices(
     clock,
     snapshots: new Snapshots(paths.workspaces),
     captures,
+    explained: team.explained,
     visibility: config.share.visibility,
     // Members read this log, so it does not name the folder.
     modeOf: (folder) => readCaptureMode(folder, () => remark('warn', INVALID_FILE)),
@@ -85,7 +88,6 @@ export async function openAgentServices(
         .flatMap(({ folder, name: project, team: isTeam }) => (isTeam && folder ? { name: project, folder } : [])),
   })
   const runs = new Runs(clock, log)
-  const upgrades = new Upgrades(clock, local.table('upgrades'))
   const folders: Folders = new Folders({
     file: paths.folders,
     replaced: paths.replaced,

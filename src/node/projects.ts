@@ -1,8 +1,9 @@
 import type { Captures } from '../capture/index.ts'
-import { asSwarmError, Coalescer, isItemId, type NodeId, nodeId } from '../common/index.ts'
+import type { Upgrades } from '../capture/runs/index.ts'
+import { asSwarmError, Coalescer, isItemId, type ItemId, type NodeId, nodeId } from '../common/index.ts'
 import { formerPaths, nodePaths, readText, readTextIfThere, statePaths, tryRemove } from '../common/files/index.ts'
 import { Scopes } from '../knowledge/items/index.ts'
-import { adoptEarlierItems, Boundary, Colleagues, Projects } from '../privacy/projects/index.ts'
+import { adoptEarlierItems, Boundary, Colleagues, Projects, type WorkPlace } from '../privacy/projects/index.ts'
 import { findProjectNode } from '../repository/index.ts'
 import { Pushes } from '../repository/origin/index.ts'
 import { systemTimers } from '../swarm/network/index.ts'
@@ -24,12 +25,13 @@ interface Parts extends Pick<Core, 'engine' | 'sharing'> {
   readonly reports: () => Reports
   readonly self: NodeId
   readonly tag: string
+  readonly upgrades: Pick<Upgrades, 'blameNamed'>
 }
 
 /** Opens the parts that decide what leaves this machine. */
 export async function openProjects(
   context: StartContext,
-  { ask, captures, engine, local, reports, self, sharing, tag }: Parts,
+  { ask, captures, engine, local, reports, self, sharing, tag, upgrades }: Parts,
 ) {
   const { clock, config, name, onStop, paths, remark, state } = context
   const table = local.table<string>('state')
@@ -75,11 +77,21 @@ export async function openProjects(
     visibility: config.share.visibility,
     patched: (id, root) => pushes.watch(id, root),
   })
+  /** Gives a fix the tags of the upgrade that its lesson or commit names. */
+  const explained = async (id: ItemId, words: string, place: WorkPlace): Promise<void> => {
+    const tags = upgrades.blameNamed(id, words)
+    const item = tags && (await ask('get', id))
+    if (item && !item.newer)
+      await boundary.amend(id, { tags: [...new Set([...(item.tags ?? []), ...tags])] }, place).catch(warn)
+  }
   const pushes: Pushes = new Pushes({
     ...stateOf('commits'),
     ask,
     clock,
-    amend: (id, origin, root) => boundary.amend(id, { origin }, { folders: [root] }),
+    async amend(id, origin, root) {
+      const place = { folders: [root] }
+      if (await boundary.amend(id, { origin }, place)) await explained(id, origin.commit?.subject ?? '', place)
+    },
   })
   const adopt = async (): Promise<void> => {
     const scopes = new Scopes(sharing)
@@ -123,6 +135,7 @@ export async function openProjects(
     ensureAdopted,
     boundary,
     colleagues,
+    explained,
     members,
     projects,
     start() {

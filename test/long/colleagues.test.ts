@@ -84,9 +84,10 @@ test('machines compare failures, see who works on them, share memories, and fore
     for (const [version, exit] of [
       ['1.3.0', 0],
       ['2.0.0', code],
+      ['1.3.0', 0],
     ] as const) {
       lock(name, version, project)
-      // After an edit in the repository, a failure would not be blamed on the upgrade.
+      // A package that is put back is the culprit only if nothing else in the repository has changed.
       writeFileSync(join(cwd, '../code'), String(exit))
       assert.equal(
         (await home.cli(['run', '--name', name, '--', 'sh', '-c', 'exit $(cat ../code)'], { cwd })).code,

@@ -223,7 +223,6 @@ export function gatewayBench({
       ways,
       comparison: {
         record: () => ({ read: Promise.resolve(), done: Promise.resolve() }),
-        upgradeBefore: async () => undefined,
       },
       clock,
       isRecorded: async () => true,

@@ -60,20 +60,26 @@ export const changes: FailureSource = {
     const problem = problemView(await reading) ?? (await ranked).problem
     if (problem === null) return []
     const failed = { command, cwd, output, problem }
-    const { isDoubtful, upgrade, ...changed } = await (comparison && place
+    const {
+      isDoubtful,
+      unlinked = [],
+      upgrade,
+      ...changed
+    } = await (comparison && place
       ? comparison.changed(failed, place, agent === 'hook')
       : describeBranchChanges(failed))
     if (changed.since === undefined) return []
-    if (!upgrade) return [{ kind: 'change', fields: changed, isDoubtful }]
-    const [all = [], { fixes }] = await Promise.all([team.needed?.(upgrade, project), ranked])
-    const needed = all.filter((one) => !fixes.some(({ band, id }) => id === one.id && band === 'known'))
-    return [
-      {
-        kind: 'change',
-        fields: { ...changed, upgrade: { ...upgrade, needed } },
-        isDoubtful: isDoubtful && needed.length === 0,
-      },
-    ]
+    const found = await Promise.all(
+      (upgrade ? [upgrade] : unlinked).map(async (one) => {
+        const [all = [], { fixes }] = await Promise.all([team.needed?.(one, project), ranked])
+        const needed = all.filter((fix) => !fixes.some(({ band, id }) => id === fix.id && band === 'known'))
+        return { notes: [], ...one, needed }
+      }),
+    )
+    // That others needed a fix after an upgrade is a fact, also if nothing links it to this error.
+    const shown = found.find(({ needed }) => upgrade !== undefined || needed.length > 0)
+    const fields = { ...changed, ...(shown && { upgrade: shown }) }
+    return [{ kind: 'change', fields, isDoubtful: isDoubtful && !shown?.needed.length }]
   },
 }
 

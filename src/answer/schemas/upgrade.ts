@@ -10,4 +10,4 @@ export const Upgrade = z
       .array(z.object({ id: z.string(), text: z.string() }))
       .describe('Fixes that others needed after the same upgrade, for another error.'),
   })
-  .describe('The changed package that is the likeliest cause.')
+  .describe('The changed package that is the likeliest cause, or else one after which others needed a fix.')

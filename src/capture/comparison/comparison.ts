@@ -1,9 +1,9 @@
-import { join } from 'node:path'
 import type { Answer } from '../../answer/schemas/index.ts'
 import { VALUED_VARIABLES } from '../../common/index.ts'
 import { formOf, type Reports } from '../../node/reports/index.ts'
 import { findRoot } from '../../repository/index.ts'
 import { readPackages } from '../../repository/packages/index.ts'
+import type { UpgradeRepair } from '../index.ts'
 import {
   type Baseline,
   type ChangedSince,
@@ -25,16 +25,17 @@ import {
   mostImportant,
   packagesHash,
   packagesIn,
-  type PackageUpgrade,
   plainCommand,
   readClues,
   readFacts,
+  readRepair,
   readRunKey,
+  readUpgraded,
   readWorkSince,
   type Run,
   type RunKey,
   type Runs,
-  upgradeIn,
+  tagsOf,
   type Upgrades,
   versionsIn,
 } from '../runs/index.ts'
@@ -55,7 +56,7 @@ const FOREIGN_FACT = /^(?:system|runtime|package|file|variable) [@\w./:+<>-]{1,2
 
 interface ComparisonParts {
   readonly runs: Pick<Runs, 'describe' | 'of'>
-  readonly upgrades: Pick<Upgrades, 'add'>
+  readonly upgrades: Pick<Upgrades, 'add' | 'blame' | 'defer'>
   readonly reports: Pick<Reports, 'about'>
   readonly clock: { now(): number }
   /** Called if a command passes that failed before. */
@@ -69,14 +70,14 @@ interface CommandEnd {
   /** Undefined if it passed. */
   readonly failure?: { readonly problem: Answer['problem']; readonly output: string }
   readonly isHook?: boolean
-  /** The known or saved fix. */
-  readonly item?: Promise<string | undefined> | string | undefined
+  /** The known fix of a failure. */
+  readonly item?: string | undefined
 }
 
 export class Comparison {
   readonly #parts: ComparisonParts
   /** Runs are recorded in the order in which they ended. */
-  #recorded: Promise<void> = Promise.resolve()
+  #recorded: Promise<unknown> = Promise.resolve()
 
   constructor(parts: ComparisonParts) {
     this.#parts = parts
@@ -84,82 +85,67 @@ export class Comparison {
 
   /**
    * Adds its environment to the record of a command, and notes how package changes affected it. `read` resolves once the project's files have
-   * been read, so the next command may change them.
+   * been read, so the next command may change them. `repair`: for a success that ends a failure after an upgrade.
    */
   record(
     ran: CommandPlace,
     { failure, isHook, item, record }: CommandEnd,
-  ): { readonly read: Promise<unknown>; readonly done: Promise<void> } {
+  ): {
+    readonly read: Promise<unknown>
+    readonly done: Promise<unknown>
+    readonly repair?: Promise<UpgradeRepair | undefined>
+  } {
     const { clock, runs, solved } = this.#parts
     const place = plainCommand(ran)
     if (!place) return { read: Promise.resolve(), done: Promise.resolve() }
     const at = clock.now()
     const { facts: reading, files } = readFacts(place, { versionsMsMax: isHook ? VERSIONS_MS_MAX : undefined })
-    const all = Promise.all([readRunKey(place), reading, record, item])
-    const done = this.#recorded.then(async () => {
-      const [key, facts, seq, fix] = await all
-      if (seq === undefined) return
-      const [last] = runs.of(key.command)
+    const keyed = readRunKey(place)
+    const all = Promise.all([keyed, reading, record])
+    const earlier = Promise.all([keyed, this.#recorded]).then(([key]) => runs.of(key.command))
+    const done = Promise.all([all, earlier]).then(async ([[key, facts, seq], before]) => {
+      if (seq === undefined) return undefined
+      const [last] = before
       if (!failure && last?.error) solved(last.error)
       const clues = failure && (await readClues({ ...place, ...failure, problem: failure.problem ?? NO_PROBLEM }))
-      const run = {
-        at,
-        error: failure ? errorOf(failure.problem) : null,
-        facts,
-        commit: key.commit,
-        origin: place.origin,
-        clues,
-      }
-      const upgrade = await this.#recordUpgrade(place, key, run, fix)
-      // Later errors come after edits, which hide the link.
-      runs.describe(seq, key.command, { ...run, upgrade: failure && (last?.upgrade ?? upgrade) })
+      const error = failure ? errorOf(failure.problem) : null
+      const run = { at, error, facts, commit: key.commit, origin: place.origin, clues }
+      const upgraded = await findUpgraded(place.cwd, before, run)
+      runs.describe(seq, key.command, { ...run, item: item ?? (failure && last?.item), upgraded })
+      return failure ? undefined : this.#recordSuccess(place, key, before, run)
     })
-    this.#recorded = done.catch(() => {})
-    return { read: files, done }
+    this.#recorded = this.#recorded.then(() => done).catch(() => {})
+    // Other fixes do not wait for the environment.
+    const repair = earlier.then(([last]) => (last?.upgraded && !failure ? done : undefined)).catch(() => undefined)
+    return { read: files, done, repair }
   }
 
-  /** Records what the packages that changed since the last success have done. Returns the upgrade that is blamed. */
-  async #recordUpgrade(
+  /** Records the packages that have changed since the last success, and the culprit of a failure in between. */
+  async #recordSuccess(
     { cwd, origin }: CommandPlace,
     { command, project }: RunKey,
+    before: readonly Run[],
     run: Run,
-    item: string | undefined,
-  ): Promise<PackageUpgrade | undefined> {
-    const { runs, upgrades } = this.#parts
-    const { at, clues, commit, facts } = run
-    const [last] = runs.of(command)
-    const passed = runs.of(command).find(hasPassed)
-    const [before, after] = comparableFacts(passed?.facts ?? facts, facts, clues?.member)
-    const changes = changesBetween(versionsIn(before), versionsIn(after))
-    if (!passed || Object.keys(changes).length === 0) return undefined
-    const baseline = clues && (await readBaseline(cwd, passed, run))
-    const suspects = baseline ? findSuspects(cwd, baseline, clues) : []
-    const installed = readPackages(clues?.member ? join(findRoot(cwd), clues.member) : cwd)
-    const kept = mostImportant(changes, (name) => installed.get(name)?.isIndirect ?? false).filter(
-      ([name]) => !clues || suspects.some((one) => one.kind === 'package' && one.name === name),
-    )
-    const isUnfixed = !clues && last && last !== passed && item === undefined && isSameEnvironment(last.facts, facts)
-    const clears = (isUnfixed && (await readWorkSince(findRoot(cwd), last, commit)).sources.size === 0) || undefined
-    for (const [language, some] of Map.groupBy(kept, ([name]) => installed.get(name)?.language))
-      upgrades.add({
-        project,
-        at,
-        hasPassed: !clues,
-        language,
-        packages: Object.fromEntries(some),
-        item,
-        command,
-        clears,
-        origin,
-      })
-    return upgradeIn(suspects)
-  }
-
-  /** Returns the upgrade that was blamed for the open failure of a command. */
-  async upgradeBefore(ran: CommandPlace): Promise<PackageUpgrade | undefined> {
-    const place = plainCommand(ran)
-    const [key] = await Promise.all([place && readRunKey(place), this.#recorded])
-    return key && this.#parts.runs.of(key.command)[0]?.upgrade
+  ): Promise<UpgradeRepair | undefined> {
+    const { upgrades } = this.#parts
+    const [[last], changes, where] = [before, changesSince(before, run), { project, at: run.at, command, origin }]
+    const installed = Object.keys(changes).length > 0 ? readPackages(cwd) : undefined
+    const kept = mostImportant(changes, (name) => installed?.get(name)?.isIndirect ?? false)
+    for (const [language, some] of Map.groupBy(kept, ([name]) => installed?.get(name)?.language))
+      upgrades.add({ ...where, hasPassed: true, language, packages: Object.fromEntries(some) })
+    if (!last?.upgraded) return undefined
+    const { candidates } = last.upgraded
+    const culpritOf = await readRepair(cwd, last.upgraded, last, run)
+    const decided = culpritOf()
+    if (decided) upgrades.blame({ ...where, item: last.item }, decided)
+    return (patch) => {
+      const culprit = culpritOf(patch)
+      return {
+        tags: culprit && tagsOf(culprit.name, [culprit.from, culprit.to]),
+        saved: (item) =>
+          culprit ? upgrades.blame({ ...where, item }, culprit) : upgrades.defer({ ...where, item }, candidates),
+      }
+    }
   }
 
   /** Records that the command with this error passes again. */
@@ -266,6 +252,22 @@ const hasPassed = ({ error }: MachineRun): boolean => error === null
 const isRuntime = (fact: string): boolean => fact.startsWith('runtime ')
 
 const NO_PROBLEM = { type: null, message: '' }
+
+/** Returns the packages that have changed since the success among the runs before one. */
+function changesSince(before: readonly Run[], { clues, facts }: Run): Changes {
+  const [from, to] = comparableFacts(before.find(hasPassed)?.facts ?? facts, facts, clues?.member)
+  return changesBetween(versionsIn(from), versionsIn(to))
+}
+
+/** Returns the upgrades that are kept with a failure. An error that was there before an upgrade is not due to it. */
+async function findUpgraded(cwd: string, before: readonly Run[], run: Run): Promise<Run['upgraded']> {
+  const [[last], passed] = [before, before.find(hasPassed)]
+  if (!run.clues || !last || !passed) return undefined
+  const goesOn = last.upgraded?.isOutside === false && packagesHash(last.facts) === packagesHash(run.facts)
+  if (goesOn || last.error === run.error) return last.upgraded
+  const changes = changesSince(before, run)
+  return Object.keys(changes).length > 0 ? readUpgraded(cwd, changes, passed, run, run.clues) : undefined
+}
 
 /** Returns undefined if neither the environment nor the commit has changed, which needs no call of Git. */
 async function readBaseline(

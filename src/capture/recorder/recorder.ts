@@ -27,7 +27,7 @@ import {
   shapesOf,
 } from '../checks/index.ts'
 import type { Comparison } from '../comparison/index.ts'
-import { type CommandPlace, plainCommand, tagsOf } from '../runs/index.ts'
+import { type CommandPlace, plainCommand } from '../runs/index.ts'
 import { withoutFlaky } from './flaky.ts'
 import { type Obstacle, obstaclesIn } from './obstacles.ts'
 import type { SentTexts } from './sent-texts.ts'
@@ -44,7 +44,7 @@ interface RecorderParts {
     'editing' | 'failed' | 'flaked' | 'missed' | 'passed' | 'repaired' | 'repeats' | 'starting' | 'stepped'
   >
   readonly ways: Pick<Ways, 'failed' | 'passed' | 'stepped'>
-  readonly comparison: Pick<Comparison, 'record' | 'upgradeBefore'>
+  readonly comparison: Pick<Comparison, 'record'>
   readonly checks: Pick<Checks, 'add' | 'stepped'>
   readonly texts: Pick<SentTexts, 'ran'>
   readonly captures: Pick<Captures, 'fixedErrors'>
@@ -185,12 +185,15 @@ export class Recorder {
       { ...ended, ran, result },
       { place, record, report, problem: failure?.problem },
     ).catch(warn)
-    const compare = (end: Omit<Parameters<Comparison['record']>[1], 'record'>): Promise<unknown> => {
+    const compare = (end: Omit<Parameters<Comparison['record']>[1], 'record'>) => {
       const compared =
         place &&
         comparison.record(place, { ...end, record: record.then((one) => one?.seq), isHook: ran.agent === 'hook' })
       compared?.done.catch(warn)
-      return Promise.allSettled([compared?.read, record, checked])
+      return {
+        repair: compared?.repair,
+        read: Promise.allSettled([compared?.read, compared?.repair, record, checked]),
+      }
     }
     if (result === 'unclear') {
       const step = { ...ran, isUnfinished: ran.isUnfinished ?? mentionsFailure(output) }
@@ -213,14 +216,13 @@ export class Recorder {
         : []
       const captured = report.isWhole ? capture.repaired(ran).catch(failed) : Promise.resolve(undefined)
       const compared = compare({ failure: { problem: steady?.answer.problem ?? null, output }, item })
-      return { result, captured, done: Promise.all([compared, ...read.map((one) => one.catch(warn))]) }
+      return { result, captured, done: Promise.all([compared.read, ...read.map((one) => one.catch(warn))]) }
     }
-    const upgrade = place && comparison.upgradeBefore(place).catch(failed)
-    const tags = upgrade?.then((one) => one && tagsOf(one.name, [one.from, one.to]))
-    const passed = { ...ran, isUpToDate: isUpToDate(output), tags }
+    const { read, repair } = compare({})
+    const passed = { ...ran, isUpToDate: isUpToDate(output), repair }
     const found = ways.passed(passed).then(undefined, (error: unknown) => failed(error) ?? [])
     const captured = capture.passed(passed).catch(failed)
-    return { result, captured, ways: found, done: compare({ item: captured.then((kept) => kept?.item) }) }
+    return { result, captured, ways: found, done: read }
   }
 
   /** Adds the run of a check. Any other command may be a step between two runs. */

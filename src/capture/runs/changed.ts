@@ -3,7 +3,6 @@ import { findRoot } from '../../repository/index.ts'
 import { compareWithDefaultBranch, inspectPackages, readPackageNotes } from '../../repository/packages/index.ts'
 import { type Clues, type Failed, readClues } from './clues.ts'
 import { factsOfPackages } from './facts.ts'
-import type { PackageUpgrade } from './runs.ts'
 import {
   type Difference,
   differencesBetween,
@@ -13,6 +12,7 @@ import {
   suspectsOf,
   type Work,
 } from './suspects.ts'
+import type { PackageUpgrade } from './upgrades.ts'
 import { editsIn } from './work.ts'
 
 /* Says what has changed before a failure, in the fields of an answer. */
@@ -31,37 +31,66 @@ export interface ChangedSince {
   readonly differences?: readonly string[]
   /** The asker's own edits explain the failure as well, or nothing links the upgrade to it. */
   readonly isDoubtful?: true
+  /** The major versions among several upgrades without a link. None of them is the likeliest cause. */
+  readonly unlinked?: readonly PackageUpgrade[]
   readonly upgrade?: PackageUpgrade & {
     readonly notes: readonly string[]
     readonly needed: readonly { id: string; text: string }[]
   }
 }
 
+/** Upgrades without a link that are named. Of more, none is. */
+const UNLINKED_MAX = 10
+
 /** Returns the folder whose packages a failure has used. */
-const findFailedFolder = (cwd: string, { member }: Clues): string => (member ? join(findRoot(cwd), member) : cwd)
+export const findFailedFolder = (cwd: string, clues: Clues | undefined): string =>
+  clues?.member ? join(findRoot(cwd), clues.member) : cwd
 
-export const findSuspects = (cwd: string, { differences, work }: Baseline, clues: Clues): readonly Suspect[] =>
-  suspectsOf(differences, clues, work, inspectPackages(findFailedFolder(cwd, clues)))
+const isLinked = ({ why }: Suspect): boolean => why !== ONLY_MAJOR
 
-/** Returns the upgrade among some suspects, if it is the first of them. */
-export function upgradeIn([first]: readonly Suspect[]): PackageUpgrade | undefined {
-  const { from, kind, name = '', to } = first ?? {}
-  return kind === 'package' && from !== undefined && to !== undefined ? { name, from, to } : undefined
+export function findSuspects(cwd: string, { differences, work }: Baseline, clues: Clues): readonly Suspect[] {
+  const all = suspectsOf(differences, clues, work, inspectPackages(findFailedFolder(cwd, clues)))
+  return all.length > UNLINKED_MAX ? all.filter(isLinked) : all
 }
+
+const asUpgrade = ({ from, kind, name, to }: Difference): readonly PackageUpgrade[] =>
+  kind === 'package' && from !== undefined && to !== undefined ? [{ name, from, to }] : []
 
 export async function describeChanges(baseline: Baseline, failed: Failed, clues: Clues): Promise<ChangedSince> {
   const folder = findFailedFolder(failed.cwd, clues)
   const packages = inspectPackages(folder)
   const suspects = suspectsOf(baseline.differences, clues, baseline.work, packages)
   if (suspects.length === 0) return {}
-  const upgrade = upgradeIn(suspects)
-  const notes = upgrade ? await readPackageNotes(folder, upgrade, { ...failed.problem, output: failed.output }) : []
-  const isDoubtful = upgrade ? suspects[0]?.why === ONLY_MAJOR && notes.length === 0 : baseline.work.sources.size > 0
+  const majors = suspects.filter((one) => !isLinked(one)).flatMap(asUpgrade)
+  const all = baseline.differences.flatMap(asUpgrade)
+  const direct = all.filter(({ name }) => packages.isDirect(name))
+  const unlinked = (direct.length > 0 ? direct : all).filter(
+    ({ name }) => !suspects.some((one) => isLinked(one) && one.name === name),
+  )
+  const readNotes = async (one: PackageUpgrade | undefined) =>
+    one ? readPackageNotes(folder, one, { ...failed.problem, output: failed.output }) : []
+  // The notes of the only major version may link it to the error.
+  const isSeveral =
+    majors.length > 1 || (majors.length === 1 && unlinked.length > 1 && (await readNotes(majors[0])).length === 0)
+  const shown = suspects.filter((one) => !isSeveral || isLinked(one) || one.kind !== 'package')
+  const [first] = shown
+  const [upgrade] = first ? asUpgrade(first) : []
+  const notes = await readNotes(upgrade)
+  const isDoubtful = !first || (upgrade ? !isLinked(first) && notes.length === 0 : baseline.work.sources.size > 0)
+  const list =
+    unlinked.length > UNLINKED_MAX
+      ? ''
+      : `: ${unlinked.map((one) => differenceText({ ...one, kind: 'package' })).join(', ')}`
   return {
     since: baseline.since,
     ...(isDoubtful && { isDoubtful }),
-    differences: suspects.map((one) => `${differenceText(one)} (${one.why})`),
-    ...(upgrade && { upgrade: { ...upgrade, notes, needed: [] } }),
+    differences: [
+      ...shown.map((one) => `${differenceText(one)} (${one.why})`),
+      ...(isSeveral ? [`${unlinked.length} upgrades without a link to the error${list}`] : []),
+    ],
+    ...(upgrade
+      ? { upgrade: { ...upgrade, notes, needed: [] } }
+      : isSeveral && { unlinked: majors.slice(0, UNLINKED_MAX) }),
   }
 }
 

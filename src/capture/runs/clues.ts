@@ -3,7 +3,7 @@ import { firstChars, lastChars } from '../../common/index.ts'
 import { relativePath } from '../../common/files/index.ts'
 import { redactOutput } from '../../privacy/safety/index.ts'
 import { findRoot } from '../../repository/index.ts'
-import { locatePaths, packageOfPath } from '../../repository/packages/index.ts'
+import { locatePaths, packageOfPath, withoutMajor } from '../../repository/packages/index.ts'
 
 /* Reads what a failure says about its cause, so that changes can be linked to it. */
 
@@ -83,3 +83,17 @@ export const isOutside = ({ message }: Clues): boolean =>
 
 /** Returns whether a test has found a wrong result, which any edit may cause. */
 export const isAssertion = ({ message }: Clues): boolean => /\bassert|^expect/i.test(message)
+
+/** Python imports `Flask-Login` as `flask_login`, a Maven package is known by its second half, and a Go module without its version. */
+export const plainName = (name: string): string =>
+  withoutMajor(name.split(':').at(-1) ?? name)
+    .toLowerCase()
+    .replaceAll('_', '-')
+
+/** Returns whether a text names a package or a file: as a word, or else in quotes or a path. */
+export function names(message: string, name: string, isWord = true): boolean {
+  const quoted = RegExp.escape(plainName(name))
+  // Many indirect packages are named like ordinary words, such as `type` and `send`.
+  const pattern = isWord ? String.raw`(?<![\w-])${quoted}(?!\w|-\D)` : String.raw`['"\x60/]${quoted}['"\x60/]`
+  return new RegExp(pattern).test(message.toLowerCase().replaceAll('_', '-'))
+}

@@ -1,12 +1,6 @@
-export {
-  type Baseline,
-  type ChangedSince,
-  describeBranchChanges,
-  describeChanges,
-  findSuspects,
-  upgradeIn,
-} from './changed.ts'
+export { type Baseline, type ChangedSince, describeBranchChanges, describeChanges, findSuspects } from './changed.ts'
 export { type Failed, readClues } from './clues.ts'
+export { readRepair, readUpgraded } from './culprit.ts'
 export {
   type CommandPlace,
   comparableFacts,
@@ -24,7 +18,7 @@ export {
   versionsIn,
   withoutPackages,
 } from './facts.ts'
-export { isSameEnvironment, type PackageUpgrade, type Run, Runs } from './runs.ts'
+export { isSameEnvironment, type Run, Runs } from './runs.ts'
 export { type Difference, differencesBetween } from './suspects.ts'
 export {
   type Changes,
@@ -32,6 +26,8 @@ export {
   type Forecast,
   forecastOf,
   mostImportant,
+  namesSeveral,
+  type PackageUpgrade,
   tagsOf,
   tagsToFind,
   Upgrades,

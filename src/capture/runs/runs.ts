@@ -2,11 +2,15 @@ import { type Clock, DAY_MS } from '../../common/index.ts'
 import type { CommandLog } from '../../node/storage/index.ts'
 import type { Clues } from './clues.ts'
 import type { Facts } from './facts.ts'
+import type { UpgradeCandidate } from './upgrades.ts'
 
-export interface PackageUpgrade {
-  readonly name: string
-  readonly from: string
-  readonly to: string
+/** The package changes before a failure, as they were at its first error. Later errors follow edits, which hide the links. */
+export interface Upgraded extends Pick<Run, 'at' | 'commit'> {
+  readonly candidates: readonly UpgradeCandidate[]
+  /** The files that changed between the last success and that error. */
+  readonly edited: readonly string[]
+  /** The error is about a service, a port, a file or a variable. */
+  readonly isOutside: boolean
 }
 
 /** The result of a command, with the environment that it ran in. */
@@ -20,9 +24,11 @@ export interface Run {
   readonly commit?: string | undefined
   /** See `CommandPlace`. */
   readonly origin?: string | undefined
-  /** What the error says about its cause, and the upgrade that was blamed for it. Peers get neither. */
+  /** What the error says about its cause, and the upgrades before it. Peers get neither. */
   readonly clues?: Clues | undefined
-  readonly upgrade?: PackageUpgrade | undefined
+  readonly upgraded?: Upgraded | undefined
+  /** The known fix of its error. */
+  readonly item?: string | undefined
 }
 
 /** Older runs are ignored: the project has changed too much since. */

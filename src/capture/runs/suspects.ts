@@ -1,6 +1,6 @@
 import { basename } from 'node:path/posix'
 import { type PackageLinks, withoutMajor } from '../../repository/packages/index.ts'
-import { type Clues, isAssertion, isOutside } from './clues.ts'
+import { type Clues, isAssertion, isOutside, names, plainName } from './clues.ts'
 import type { Facts } from './facts.ts'
 import { changesBetween, levelOf } from './upgrades.ts'
 
@@ -75,19 +75,6 @@ export function differencesBetween(passed: Facts, failed: Facts): readonly Diffe
 const isMajor = ({ from, to }: Difference): boolean =>
   from !== undefined && to !== undefined && levelOf([from, to]) === 0
 
-/** Python imports `Flask-Login` as `flask_login`, a Maven package is known by its second half, and a Go module without its version. */
-const plainName = (name: string): string =>
-  withoutMajor(name.split(':').at(-1) ?? name)
-    .toLowerCase()
-    .replaceAll('_', '-')
-
-function names(message: string, name: string, isWord = true): boolean {
-  const quoted = RegExp.escape(plainName(name))
-  // Many indirect packages are named like ordinary words, such as `type` and `send`.
-  const pattern = isWord ? String.raw`(?<![\w-])${quoted}(?!\w|-\D)` : String.raw`['"\x60/]${quoted}['"\x60/]`
-  return new RegExp(pattern).test(message.toLowerCase().replaceAll('_', '-'))
-}
-
 type Link = readonly [rank: number, why: string]
 
 function linkOfPackage(change: Difference, clues: Clues, packages: PackageLinks): Link | undefined {
@@ -109,6 +96,12 @@ function linkOfPackage(change: Difference, clues: Clues, packages: PackageLinks)
   return isRun ? [NEAR + 4, 'the command runs it'] : undefined
 }
 
+/** Returns the rank of a link that tells a package from others in the same file; 0 if the message names it. */
+export function rankCloseLink(change: Difference, clues: Clues, packages: PackageLinks): number | undefined {
+  const [rank = FAR] = linkOfPackage(change, clues, packages) ?? []
+  return rank < (isAssertion(clues) ? NEAR : NEAR + 2) ? rank : undefined
+}
+
 function linkOf(change: Difference, clues: Clues, packages: PackageLinks): Link | undefined {
   const { kind, name } = change
   if (kind === 'package') return linkOfPackage(change, clues, packages)
@@ -124,7 +117,7 @@ function linkOf(change: Difference, clues: Clues, packages: PackageLinks): Link 
   return clues.tools.includes(name) ? [NEAR + 5, 'the command runs it'] : undefined
 }
 
-/** Returns at most three changes with a link to an error, the likeliest cause first. */
+/** Returns at most three changes with a link to an error, the likeliest cause first, and all major versions that rank with them. */
 export function suspectsOf(
   all: readonly Difference[],
   clues: Clues,
@@ -165,9 +158,10 @@ export function suspectsOf(
   const best = close.length > 0 ? close : found
   // An indirect package came with a direct one.
   const direct = best.filter(isDirect)
-  return (direct.some(({ kind }) => kind === 'package') ? direct : best)
-    .toSorted((a, b) => a.rank - b.rank)
-    .slice(0, SHOWN_MAX)
+  const ranked = (direct.some(({ kind }) => kind === 'package') ? direct : best).toSorted((a, b) => a.rank - b.rank)
+  const shown = ranked.filter(({ why }) => why !== ONLY_MAJOR).slice(0, SHOWN_MAX)
+  return ranked
+    .filter((one) => one.why === ONLY_MAJOR || shown.includes(one))
     .map(({ rank: _rank, ...suspect }) => suspect)
 }
 

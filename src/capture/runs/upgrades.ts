@@ -1,19 +1,34 @@
 import { type Clock, DAY_MS, firstChars, ITEM_LIMITS, lastChars } from '../../common/index.ts'
 import type { Table } from '../../node/storage/index.ts'
 import { byVersion, pythonName, type Versions, withoutMajor } from '../../repository/packages/index.ts'
+import { names as isNamedIn } from './clues.ts'
 
 /** The versions of a package before and after a change. */
 export type VersionStep = readonly [from: string, to: string]
 export type Changes = Readonly<Record<string, VersionStep>>
 
-/** The first result of a command after a project's packages changed. */
+export interface PackageUpgrade {
+  readonly name: string
+  readonly from: string
+  readonly to: string
+}
+
+/** An upgrade that came before a failure. */
+export interface UpgradeCandidate extends PackageUpgrade {
+  readonly isDirect: boolean
+  readonly language?: string | undefined
+  /** See `rankCloseLink`. */
+  readonly rank?: number | undefined
+}
+
+/** The first success of a command after a project's packages changed, or the culprit of a failure. */
 export interface Upgrade {
   /** Hash of the project. */
   readonly project: string
   /** Milliseconds since 1970. */
   readonly at: number
   readonly hasPassed: boolean
-  /** Packages that probably caused a failure. */
+  /** The packages that changed; for a failure, only its culprit. */
   readonly packages: Changes
   /** Language of the packages; missing in upgrades that earlier releases recorded. */
   readonly language?: string | undefined
@@ -27,9 +42,16 @@ interface RecordedUpgrade extends Upgrade {
   readonly command?: string | undefined
   /** See `CommandPlace`. */
   readonly origin?: string | undefined
-  /** True if the command passed after its failure although nothing had changed, so that had another cause. */
+  /** Written by earlier releases, if the command passed after its failure although nothing had changed. */
   readonly clears?: true | undefined
+  /** The upgrades before the failure that `item` fixed, while its culprit is unknown. */
+  readonly candidates?: readonly UpgradeCandidate[]
 }
+
+/** The place and time of a repair, and its fix. */
+type Repaired = Pick<RecordedUpgrade, 'at' | 'command' | 'item' | 'origin' | 'project'>
+
+export const soleOf = <One>(all: readonly One[]): One | undefined => (all.length === 1 ? all[0] : undefined)
 
 /** Changed packages remembered per upgrade, the largest version changes first. */
 const PACKAGES_MAX = 100
@@ -60,11 +82,39 @@ export class Upgrades {
         one.language === upgrade.language &&
         names.every((name) => one.packages[name]?.[1] === upgrade.packages[name]?.[1]),
     )
-    if (names.length === 0 || (isKnown && !upgrade.clears)) return
+    if (names.length === 0 || isKnown) return
     this.#table.add('', upgrade, upgrade.at)
   }
 
-  /** Returns the upgrades without the failures that a later one clears. */
+  blame({ at, command, item, origin, project }: Repaired, { from, language, name, to }: UpgradeCandidate): void {
+    this.add({ project, at, hasPassed: false, language, packages: { [name]: [from, to] }, item, command, origin })
+  }
+
+  /** Keeps the candidates of a fix for `blameNamed`. If an experiment proves one of them, its forecast lists the fix. */
+  defer(repaired: Repaired & { readonly item: string }, candidates: readonly UpgradeCandidate[]): void {
+    const packages = Object.fromEntries(candidates.map(({ from, name, to }) => [name, [from, to] as const]))
+    this.#table.put(repaired.item, {
+      ...repaired,
+      hasPassed: true,
+      packages,
+      candidates,
+      language: candidates[0]?.language,
+    })
+  }
+
+  /** Blames the only candidate of a fix that its lesson or commit names. Returns the tags that the fix then gets. */
+  blameNamed(item: string, words: string): readonly string[] | undefined {
+    const [deferred] = this.#table.of(item)
+    const culprit = soleOf(
+      deferred?.candidates?.filter(({ isDirect, name }) => isNamedIn(words, name, isDirect)) ?? [],
+    )
+    if (!deferred || !culprit) return undefined
+    this.#table.remove(item)
+    this.blame(deferred, culprit)
+    return tagsOf(culprit.name, [culprit.from, culprit.to])
+  }
+
+  /** Returns the upgrades without the failures that a later one clears, or that an earlier release blamed on several packages. */
   #read(): readonly RecordedUpgrade[] {
     let kept: RecordedUpgrade[] = []
     for (const upgrade of this.#table.all()) {
@@ -73,7 +123,7 @@ export class Upgrades {
         command === upgrade.command &&
         Object.entries(packages).some(([name, [, to]]) => upgrade.packages[name]?.[1] === to)
       if (upgrade.clears) kept = kept.filter((one) => !isCleared(one))
-      kept.push(upgrade)
+      if (upgrade.hasPassed || Object.keys(upgrade.packages).length === 1) kept.push(upgrade)
     }
     return kept
   }
@@ -81,17 +131,19 @@ export class Upgrades {
   /** Returns the upgrades of these packages, without the other packages that changed. */
   of(names: ReadonlySet<string>, isShown: (origin?: string) => boolean = () => true): readonly Upgrade[] {
     const spellings = Map.groupBy(names, pythonName)
-    return this.#read().flatMap(({ clears: _clears, command: _command, origin, ...upgrade }) => {
-      const packages = Object.entries(upgrade.packages).flatMap(([name, change]) =>
-        (spellings.get(pythonName(name)) ?? [])
-          .filter((asked) => asked === name || upgrade.language === 'python')
-          .map((asked) => [asked, change] as const),
-      )
-      const isOld = this.#clock.now() - upgrade.at > AGE_MS_MAX
-      return packages.length === 0 || isOld || !isShown(origin)
-        ? []
-        : [{ ...upgrade, packages: Object.fromEntries(packages) }]
-    })
+    return this.#read().flatMap(
+      ({ candidates: _candidates, clears: _clears, command: _command, origin, ...upgrade }) => {
+        const packages = Object.entries(upgrade.packages).flatMap(([name, change]) =>
+          (spellings.get(pythonName(name)) ?? [])
+            .filter((asked) => asked === name || upgrade.language === 'python')
+            .map((asked) => [asked, change] as const),
+        )
+        const isOld = this.#clock.now() - upgrade.at > AGE_MS_MAX
+        return packages.length === 0 || isOld || !isShown(origin)
+          ? []
+          : [{ ...upgrade, packages: Object.fromEntries(packages) }]
+      },
+    )
   }
 }
 
@@ -143,6 +195,10 @@ export function tagsOf(name: string, change: VersionStep): readonly string[] {
   return [tagged('after ', name, ` ${to}`), tagged('', name, ` ${from} → ${to}`)]
 }
 
+/** Returns whether the tags of a fix name several packages, as those of 0.3.0 do. They then count for none. */
+export const namesSeveral = (tags: readonly string[]): boolean =>
+  new Set(tags.flatMap((tag) => /^after (\S+) v?\d\S*$/.exec(tag)?.[1] ?? [])).size > 1
+
 /** Returns the tags of the fixes for an upgrade, and for the major versions that it skips. */
 export function tagsToFind(name: string, change: VersionStep): readonly string[] {
   const [from = 0, to = 0] = change.map((version) => Number.parseInt(version, 10))
@@ -154,7 +210,7 @@ export interface Forecast {
   readonly name: string
   readonly from: string
   readonly to: string
-  /** Projects in which a command failed after the upgrade; `of` counts all projects that upgraded. */
+  /** Projects in which it was the culprit of a failure; `of` counts all projects that upgraded. */
   readonly broke: number
   readonly of: number
   /** Fixes that helped. */

@@ -16,27 +16,27 @@ export async function readWorkSince(
   root: string,
   { at = 0, commit }: Partial<Run>,
   head: string | undefined,
-): Promise<Work> {
+): Promise<Work & { readonly edited: readonly string[] }> {
   const [uncommitted, commits] = await Promise.all([
     listEdits(root),
     commit === undefined || commit === head ? [] : readCommitsSince(root, commit),
   ])
   // A file that was only committed since then has not changed.
   const timed = await readTimes(root, [...new Set([...uncommitted, ...commits.flatMap((one) => one.files)])])
-  return {
-    pulled: commits.filter(({ isOwn }) => !isOwn),
-    ...editsIn(timed.flatMap((one) => (one.at > at ? one.file : []))),
-  }
+  const files = timed.flatMap((one) => (one.at > at ? one.file : []))
+  const edited = files.filter((file) => isSource(file) || !isOfUpgrade(file))
+  return { pulled: commits.filter(({ isOwn }) => !isOwn), edited, ...editsIn(files) }
 }
 
 /** Files that change with an upgrade, and documents. */
 const OF_UPGRADE =
   /lock|(?:^|\/)(?:package\.json|pyproject\.toml|Cargo\.toml|go\.(?:mod|sum)|requirements[^/]*)$|\.md$/
+const isOfUpgrade = (file: string): boolean => OF_UPGRADE.test(file) || Boolean(formatOf(file))
 
 export function editsIn(files: readonly string[]): Omit<Work, 'pulled'> {
   return {
     sources: new Set(files.filter((file) => isSource(file))),
-    hasOtherEdits: files.some((file) => !OF_UPGRADE.test(file) && !formatOf(file)),
+    hasOtherEdits: files.some((file) => !isOfUpgrade(file)),
   }
 }
 

@@ -57,6 +57,7 @@ function bench(
         calls.push({ kind, input })
         return { id: ITEM, duplicate: false, visibility: input['visibility'] ?? 'swarm' }
       }),
+      explained: async (item, words) => void calls.push({ kind: 'explained', input: { item, words } }),
       captures,
       snapshots: workspace,
       clock,
@@ -482,6 +483,22 @@ test('if a session of another agent ran a command in between, nothing is saved, 
   }
   assert.match((await keptAfter('b')) ?? '', /cannot tell what fixed `make`.*add_lesson/)
   assert.match((await keptAfter(undefined)) ?? '', /kept what fixed/, 'a person may help')
+})
+
+test('a fix after an upgrade gets the tags that its patch decides, and its lesson is passed on', async (t) => {
+  const { calls, capture, cwd, ran, shared, write } = bench(t)
+  const saved: string[] = []
+  const repair = (patch = '') => ({
+    tags: patch.includes('+legacy') ? ['after tally 4'] : undefined,
+    saved: (item: string) => void saved.push(item),
+  })
+  write('a.js', 'sum()\n')
+  await capture.failed(ran('make'), 'Error', answer())
+  write('a.js', 'legacy.sum()\n')
+  await capture.passed({ ...ran('make'), repair: Promise.resolve(repair) })
+  assert.deepEqual([shared()?.['tags'], saved], [['after tally 4'], [ITEM]])
+  await capture.teach(capture.recent(cwd)[0]?.id ?? '', { cause: 'tally has no sum.', remedy: 'Use legacy.' })
+  assert.deepEqual(calls.at(-1)?.input, { item: ITEM, words: 'tally has no sum.\nUse legacy.' })
 })
 
 test('a fix has not failed if the next test fails with the same assertion', async (t) => {

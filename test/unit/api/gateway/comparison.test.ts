@@ -125,7 +125,12 @@ const FAILURE = {
   problem: { tool: null, type: null, code: null, message: 'bad frobnicator' },
   output: 'bad frobnicator',
 }
+const ITEM = 'k_aaaaaaaaaaaaaaaa' as never
 const npmLock = (version: string): string => `{"packages":{"node_modules/redis":{"version":"${version}"}}}`
+const failureOf = (message: string, stack = '') => ({
+  problem: { ...FAILURE.problem, message },
+  output: `${message}\n${stack}`,
+})
 
 /** One machine with a Git repository. */
 function machine(t: TestContext, peers: object = { list: () => [] }) {
@@ -162,7 +167,21 @@ function machine(t: TestContext, peers: object = { list: () => [] }) {
     git,
     changed: (message: string, output = '') =>
       comparison.changed({ ...place(), problem: { type: null, message }, output: `${message}\n${output}` }, place()),
-    upgrade: () => comparison.upgradeBefore(place()),
+    /** Records a success, and saves a fix with this patch. Returns its tags. */
+    async repair(patch?: string) {
+      const { done, repair } = comparison.record(place())
+      await done
+      const fix = (await repair)?.(patch)
+      fix?.saved(ITEM)
+      return fix?.tags
+    },
+    culprits: () => [
+      ...new Set(
+        upgrades
+          .of(new Set(['tally', 'pg', 'runner']))
+          .flatMap((one) => (one.hasPassed ? [] : Object.keys(one.packages))),
+      ),
+    ],
     compare: () => comparison.compare(place()),
     differences: async () => (await comparison.compare(place())).differences.map(({ text }) => text),
     broke: async (language?: string) =>
@@ -176,6 +195,8 @@ test('an upgrade says nothing about a package of the same name for another langu
   await run()
   write('requirements.txt', 'redis==5.0.0\n')
   await run(FAILURE)
+  write('app.py', 'import redis')
+  await run()
   assert.deepEqual([await broke('python'), await broke('javascript'), await broke()], [1, 0, 1])
 })
 
@@ -186,7 +207,8 @@ test('an upgrade is not blamed for a failure that went away by itself', async (t
     await run()
     write('package-lock.json', npmLock('5.0.0'))
     await run(FAILURE)
-    if (isEdited) write('app.js', 'start()')
+    assert.equal(await broke(), 0, 'nothing is recorded at the failure')
+    if (isEdited) write('app.js', "require('redis').start()")
     await run()
     assert.equal(await broke(), Number(isEdited))
     const restarted = new Upgrades({ now: () => 0 }, table)
@@ -195,19 +217,21 @@ test('an upgrade is not blamed for a failure that went away by itself', async (t
 })
 
 test('after an edit of the code, only an error that names a package is blamed on its upgrade', async (t) => {
-  const { broke, run, write } = machine(t)
-  write('package-lock.json', npmLock('4.0.0'))
-  write('app.js', 'start()')
-  await run()
-  write('package-lock.json', npmLock('5.0.0'))
-  write('app.js', 'strat()')
-  await run({
-    ...FAILURE,
-    output: 'bad frobnicator\n    at run (node_modules/redis/index.js:1:1)\n    at app.js:1:1',
-  })
-  assert.equal(await broke(), 0)
-  await run({ ...FAILURE, problem: { ...FAILURE.problem, message: 'redis.createClient is not a function' } })
-  assert.equal(await broke(), 1)
+  for (const [message, count] of [
+    ['strat is not a function', 0],
+    ['redis.createClient is not a function', 1],
+  ] as const) {
+    const { broke, run, write } = machine(t)
+    write('package.json', '{"dependencies":{"redis":"*"}}')
+    write('package-lock.json', npmLock('4.0.0'))
+    await run()
+    write('package-lock.json', npmLock('5.0.0'))
+    write('app.js', "require('redis').strat()")
+    await run(failureOf(message, '    at run (node_modules/redis/index.js:1:1)\n    at app.js:1:1'))
+    write('app.js', "require('redis').start()")
+    await run()
+    assert.equal(await broke(), count, message)
+  }
 })
 
 test('the upgrade of an indirect dependency, which changes only the lockfile, is recorded', async (t) => {
@@ -221,6 +245,8 @@ test('the upgrade of an indirect dependency, which changes only the lockfile, is
     await run()
     write(file, lock('5.0.0'))
     await run(FAILURE)
+    write(file, lock('4.0.0'))
+    await run()
     assert.equal(await broke('javascript'), 1, file)
   }
 })
@@ -236,8 +262,10 @@ longTest('indirect dependencies do not hide the upgrade of a direct one', async 
     await run()
     write('pnpm-lock.yaml', pnpmLock('5.0.0', '2.0.0', length))
     await run(FAILURE)
-    assert.equal(await broke(), 1, `${length}`)
     assert.match((await differences()).join(), /^fails on 1 machine with redis 5/, `${length}`)
+    write('app.js', "require('redis')")
+    await run()
+    assert.equal(await broke(), 1, `${length}`)
   }
 })
 
@@ -249,6 +277,8 @@ test('a lockfile of Yarn that is not installed yet is no upgrade of a direct dep
   await run()
   write('yarn.lock', 'redis@*:\n  version "5.0.0"\n')
   await run(FAILURE)
+  write('app.js', "require('redis')")
+  await run()
   assert.equal(await broke(), 0)
 })
 
@@ -277,6 +307,8 @@ test('a file name with spaces or in another script is compared, if this machine 
   assert.doesNotMatch(JSON.stringify(compared), /delete/)
 })
 
+const UPGRADED = { tally: '4.0.0', pg: '8.2.0', runner: '2.0.0' }
+
 /** A project whose command passed before a major version of `tally` and small steps of two others. */
 async function upgraded(t: TestContext) {
   const project = machine(t)
@@ -291,8 +323,8 @@ async function upgraded(t: TestContext) {
   project.git('add', '-A')
   project.commit()
   await project.run()
-  install({ tally: '4.0.0', pg: '8.2.0', runner: '2.0.0' })
-  return project
+  install(UPGRADED)
+  return { ...project, install }
 }
 const STACK = '    at main (app.js:1:1)\n    at call (node_modules/runner/index.js:1:1)'
 
@@ -318,14 +350,90 @@ test('no package is blamed for a stopped service, or for a file that was edited 
   assert.deepEqual([refused, await changed('totl is not defined', STACK)], [{}, {}])
 })
 
-test('the upgrade stays with a failure through later edits, until the command passes', async (t) => {
-  const { run, upgrade, write } = await upgraded(t)
-  await run({ ...FAILURE, output: STACK })
-  write('app.js', 'oops')
-  await run({ ...FAILURE, output: STACK })
-  assert.deepEqual(await upgrade(), { name: 'tally', from: '3.2.0', to: '4.0.0' })
+test('several upgrades without a link are counted, and all or none are named', async (t) => {
+  const { changed, install, run } = await upgraded(t)
+  const { differences, isDoubtful, unlinked, upgrade } = await changed('the total is wrong')
+  assert.deepEqual(differences, [
+    '3 upgrades without a link to the error: tally 3.2.0 → 4.0.0, runner 1.0.0 → 2.0.0, pg 8.1.0 → 8.2.0',
+  ])
+  assert.deepEqual([isDoubtful, upgrade, unlinked?.map(({ name }) => name)], [true, undefined, ['tally', 'runner']])
+  const many = (version: string) => Object.fromEntries(Array.from({ length: 11 }, (_, n) => [`lib${n}`, version]))
+  install(many('1.0.0'))
   await run()
-  assert.equal(await upgrade(), undefined)
+  install(many('2.0.0'))
+  assert.deepEqual((await changed('the total is wrong')).differences, ['11 upgrades without a link to the error'])
+})
+
+test('the culprit is the one upgrade that the repair points to', async (t) => {
+  const both = "const sums = require('tally')\nconst tasks = require('runner')\n"
+  const cases = [
+    { why: 'the file imports it', file: 'sum.js', text: "require('tally')", culprit: 'tally' },
+    { why: 'the file imports none', file: 'sum.js', text: 'start()' },
+    { why: 'the file is named after it', file: 'runner.config.mjs', text: 'export default {}', culprit: 'runner' },
+    { why: 'a document is no repair', file: 'notes.md', text: "Use 'tally'" },
+    { why: 'the file imports two', text: both, patch: '+start()' },
+    { why: 'the error uses one of two', text: both, error: 'tasks.all is not a function', culprit: 'runner' },
+    { why: 'the changed lines use one of two', text: both, patch: ' tasks.all()\n+sums.add()', culprit: 'tally' },
+    { why: 'the changed lines use both', text: both, patch: '-tasks.all()\n+sums.add()' },
+    { why: 'a service was down', text: "require('pg')", error: 'connect ECONNREFUSED ::1:5432' },
+  ]
+  for (const { culprit, error = 'the total is wrong', file = 'jobs.js', patch, text, why } of cases) {
+    const { culprits, repair, run, write } = await upgraded(t)
+    await run(failureOf(error, '    at jobs.js:3:1'))
+    write(file, text)
+    const tags = await repair(patch)
+    assert.deepEqual([culprits(), tags?.[0]?.split(' ')[1]], [culprit ? [culprit] : [], culprit], why)
+  }
+})
+
+test('a package that is put back is the culprit, if nothing else has changed', async (t) => {
+  for (const [versions, isEdited, expected] of [
+    [{ tally: '3.2.0' }, false, ['tally']],
+    [{ tally: '3.2.0' }, true, []],
+    [{ tally: '3.2.0', pg: '8.1.0' }, false, []],
+    [{ tally: '4.0.1' }, false, []],
+  ] as const) {
+    const { culprits, install, run, write } = await upgraded(t)
+    await run(FAILURE)
+    install({ ...UPGRADED, ...versions })
+    if (isEdited) write('data.json', '{}')
+    await run()
+    assert.deepEqual(culprits(), expected)
+  }
+})
+
+test('the upgrades stay with a failure through later errors, until the command passes', async (t) => {
+  const { repair, run, write } = await upgraded(t)
+  await run(FAILURE)
+  write('sum.js', "require('tally').oops")
+  await run(failureOf('oops is not defined'))
+  write('other.js', 'start()')
+  assert.deepEqual(await repair(), ['after tally 4', 'tally 3 → 4'])
+  assert.equal(await repair(), undefined)
+})
+
+test('an upgrade is not blamed for an error that was there before it', async (t) => {
+  const { culprits, install, run, write } = await upgraded(t)
+  await run()
+  await run(FAILURE)
+  install({ ...UPGRADED, tally: '5.0.0' })
+  await run(FAILURE)
+  write('sum.js', "require('tally')")
+  await run()
+  assert.deepEqual(culprits(), [])
+})
+
+test('a lesson or commit that names exactly one of the upgrades decides later, also after a restart', async (t) => {
+  const { culprits, repair, run, table, write } = await upgraded(t)
+  await run(FAILURE)
+  write('sum.js', 'start()')
+  assert.equal(await repair(), undefined)
+  const restarted = new Upgrades({ now: () => 0 }, table)
+  for (const words of ['Fix the totals', 'Follow tally and runner', 'Use tally-extra'])
+    assert.equal(restarted.blameNamed(ITEM, words), undefined, words)
+  assert.deepEqual(restarted.blameNamed(ITEM, 'Tally 4 has no sum.'), ['after tally 4', 'tally 3 → 4'])
+  assert.equal(restarted.blameNamed(ITEM, 'Follow runner'), undefined, 'one culprit')
+  assert.deepEqual(culprits(), ['tally'])
 })
 
 test('a pulled commit is named if it changed a file of the stack', async (t) => {

@@ -1,6 +1,13 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { changesBetween, forecastOf, tagsOf, tagsToFind, Upgrades } from '../../../../src/capture/runs/index.ts'
+import {
+  changesBetween,
+  forecastOf,
+  namesSeveral,
+  tagsOf,
+  tagsToFind,
+  Upgrades,
+} from '../../../../src/capture/runs/index.ts'
 import { localTable } from '../../../support/local.ts'
 
 test('a new major version of a Go module is an upgrade, unless the old one stays', () => {
@@ -26,7 +33,13 @@ test('a forecast counts projects that made a similar upgrade', () => {
   const table = localTable<never>('upgrades')
   const upgrades = new Upgrades({ now: () => 0 }, table)
   const upgrade = (project: string, from: string, to: string, hasPassed: boolean, item?: string): void =>
-    upgrades.add({ project, at: 0, hasPassed, packages: { react: [from, to], vite: ['5.0.0', '5.1.0'] }, item })
+    upgrades.add({
+      project,
+      at: 0,
+      hasPassed,
+      packages: { react: [from, to], ...(hasPassed && { vite: ['5.0.0', '5.1.0'] }) },
+      item,
+    })
   upgrade('a', '18.2.0', '19.0.0', false)
   upgrade('a', '18.2.0', '19.0.0', false)
   upgrade('a', '18.2.0', '19.0.0', true, 'k_fix')
@@ -42,6 +55,22 @@ test('a forecast counts projects that made a similar upgrade', () => {
   assert.deepEqual(forecastOf({ react: ['19.1.0', '19.2.0'] }, known), [])
   assert.deepEqual(forecastOf({ react: ['18.3.1', '18.3.2'] }, known), [], 'a patch of the old major version')
   assert.ok(!JSON.stringify(known).includes('vite'), 'only the packages in question are returned')
+})
+
+test('a failure or a fix that an earlier release blamed on several packages counts for none', () => {
+  const table = localTable<object>('upgrades')
+  const step = ['1.0.0', '2.0.0'] as const
+  const failure = { project: 'a', at: 0, hasPassed: false, command: 'c' }
+  table.add('', { ...failure, packages: { a: step, b: step } })
+  table.add('', { ...failure, packages: { c: step } })
+  table.add('', { ...failure, packages: { c: step }, hasPassed: true, clears: true })
+  const upgrades = new Upgrades({ now: () => 0 }, table as never)
+  const broken = () => forecastOf({ a: step, b: step, c: step }, upgrades.of(new Set('abc'))).map(({ name }) => name)
+  assert.deepEqual(broken(), [])
+  upgrades.add({ ...failure, packages: { b: step } })
+  assert.deepEqual(broken(), ['b'], 'a proven culprit counts')
+  assert.equal(namesSeveral([...tagsOf('a', step), ...tagsOf('b', step)]), true)
+  assert.equal(namesSeveral([...tagsOf('a', step), 'after a 3', 'after the release']), false)
 })
 
 test('a Go module at the root of its host has major versions too', () => {
