@@ -174,6 +174,11 @@ test("a module imports only from lower layers, through the other module's index.
   assert.deepEqual(wrong, [])
 })
 
+test('only the command line can start an experiment', () => {
+  const users = sources.filter((one) => one.module !== 'why' && local(one).some((file) => moduleOf(file) === 'why'))
+  assert.deepEqual(new Set(users.map(({ module }) => module)), new Set(['cli']))
+})
+
 test('a pure module takes only types from the others', () => {
   const wrong = sources
     .filter(({ module }) => modules[module]?.pure && module !== 'swarm/simulation')

@@ -216,7 +216,7 @@ export function gatewayBench({
     },
     texts,
     checks,
-    proofs: new Proofs({ log, checks, upgrades: { add: () => {} }, clock }),
+    proofs: new Proofs({ log, checks, upgrades: { blame: () => {} }, clock }),
     recorder: new Recorder({
       checks,
       texts,
@@ -226,7 +226,6 @@ export function gatewayBench({
       ways,
       comparison: {
         record: () => ({ read: Promise.resolve(), done: Promise.resolve() }),
-        upgradeBefore: async () => undefined,
       },
       clock,
       isRecorded: async () => true,

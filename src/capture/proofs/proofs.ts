@@ -58,7 +58,7 @@ export function whyNotRepeat(command: string): string | undefined {
 interface ProofsParts {
   readonly log: CommandLog
   readonly checks: Pick<Checks, 'add' | 'history'>
-  readonly upgrades: Pick<Upgrades, 'add'>
+  readonly upgrades: Pick<Upgrades, 'blame'>
   readonly clock: Clock
 }
 

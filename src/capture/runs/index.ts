@@ -1,12 +1,6 @@
-export {
-  type Baseline,
-  type ChangedSince,
-  describeBranchChanges,
-  describeChanges,
-  findSuspects,
-  upgradeIn,
-} from './changed.ts'
+export { type Baseline, type ChangedSince, describeBranchChanges, describeChanges, findSuspects } from './changed.ts'
 export { type Failed, readClues } from './clues.ts'
+export { readRepair, readUpgraded } from './culprit.ts'
 export {
   type CommandPlace,
   comparableFacts,
@@ -24,7 +18,7 @@ export {
   versionsIn,
   withoutPackages,
 } from './facts.ts'
-export { isSameEnvironment, type PackageUpgrade, type Run, Runs } from './runs.ts'
+export { isSameEnvironment, type Run, Runs } from './runs.ts'
 export { type Difference, differencesBetween, differenceText } from './suspects.ts'
 export {
   type Changes,
@@ -33,6 +27,8 @@ export {
   forecastOf,
   levelOf,
   mostImportant,
+  namesSeveral,
+  type PackageUpgrade,
   tagsOf,
   tagsToFind,
   Upgrades,

@@ -27,6 +27,8 @@ const GUIDE = {
 
 /** Routes that need parts which a simulated node lacks. `npm run fuzz` and its test send them to a real node. */
 const ELSEWHERE = new Set([
+  'POST /v1/experiments',
+  'POST /v1/experiments/start',
   'POST /v1/backups',
   'POST /v1/restore',
   'POST /v1/newcomers/:name/approve',
