@@ -1,9 +1,10 @@
 /**
  * Runs `mcp-swarm why` beside `git bisect run`: on twelve real upgrades, and on regressions planted in real histories.
  *
- *   node bench/upgrades/why.ts [--no-upgrades] [--each COUNT] [--seed NUMBER] ['CLONE=COMMAND'...]
+ *   node bench/upgrades/why.ts [--upgrades PATTERN] [--each COUNT] [--seed NUMBER] ['CLONE=COMMAND'...]
  *
  *   CLONE=COMMAND   a clone with its packages installed, and the command of its tests; it is copied
+ *   --upgrades      only the upgrades of packages with such a name
  *   --each          regressions in each clone (default: 2)
  *
  * Both tools know a commit that has passed. Needs npm, Python with pip, and their registries.
@@ -13,6 +14,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { basename, delimiter, dirname, join } from 'node:path'
 import { parseArgs } from 'node:util'
+import { whyNotRepeat } from '../../src/capture/proofs/index.ts'
 import { seededRandom } from '../../src/common/index.ts'
 import type { Home } from '../../test/support/cli.ts'
 import { ensureBuilt, loopbackHome } from '../nodes.ts'
@@ -25,9 +27,8 @@ import { git, plant, type Planted } from './planted.ts'
 
 const { positionals: clones, values: flags } = parseArgs({
   allowPositionals: true,
-  allowNegative: true,
   options: {
-    upgrades: { type: 'boolean', default: true },
+    upgrades: { type: 'string', default: '' },
     each: { type: 'string', default: '2' },
     seed: { type: 'string', default: '1' },
   },
@@ -46,7 +47,8 @@ interface WhyCase extends Planted {
 
 /** A history of twelve commits, of which the seventh upgrades all packages. */
 function historyOf(folder: string, upgrade: Upgrade): WhyCase {
-  const [project] = upgrade.projects
+  // `why` refuses the project that runs `release.cjs`.
+  const project = upgrade.projects[whyNotRepeat(upgrade.projects[0].command) ? 1 : 0]
   const root = join(folder, project.name)
   const write = (name: string, text: string): void => {
     mkdirSync(dirname(join(root, name)), { recursive: true })
@@ -85,7 +87,7 @@ async function measure(home: Home, { about, base, command, culprit, prepare, roo
   progress(about)
   const PATH = [join(root, '.venv/bin'), process.env['PATH']].join(delimiter)
   // The managers need the user's settings and caches.
-  const options = { cwd: root, env: { ...process.env, ...home.env, HOME: homedir(), PATH } }
+  const options = { cwd: root, env: { ...process.env, ...home.env, XDG_CONFIG_HOME: join(homedir(), '.config'), PATH } }
   const words = command.split(' ')
   git(root, 'checkout', '-qf', base)
   prepare?.('old')
@@ -127,8 +129,8 @@ await bench(async (scope) => {
   const home = loopbackHome(scope)
   await home.startWith({}, 'bench')
   const rows: string[][] = []
-  for (const upgrade of flags.upgrades ? [...NAMED_UPGRADES, ...LATER_UPGRADES] : [])
-    rows.push(await measure(home, historyOf(home.dir, upgrade)))
+  for (const upgrade of [...NAMED_UPGRADES, ...LATER_UPGRADES])
+    if (new RegExp(flags.upgrades).test(upgrade.breaking[0])) rows.push(await measure(home, historyOf(home.dir, upgrade)))
   for (const [clone = '', command = ''] of clones.map((one) => one.split('='))) {
     const root = join(home.dir, basename(clone))
     execFileSync('cp', ['-a', clone, root])

@@ -35,11 +35,12 @@ function project(t: TestContext, files: Record<string, string> = {}, home = new 
   return { ...made, cli, commit, copies, env, home, why }
 }
 
+/** Git touches the file of an object when the command writes the same object in the copy. */
 const bytesOf = (root: string) =>
   readdirSync(root, { recursive: true, encoding: 'utf8' }).map((name) => {
     const [path, found] = [join(root, name), lstatSync(join(root, name))]
     const content = found.isFile() ? readFileSync(path) : found.isSymbolicLink() ? readlinkSync(path) : ''
-    return `${name} ${found.mode} ${found.mtimeMs} ${hash('sha1', content)}`
+    return `${name} ${found.mode} ${name.startsWith('.git/objects') || found.mtimeMs} ${hash('sha1', content)}`
   })
 
 test('the commit is found inside a merged branch, and other failures give a range', async (t) => {

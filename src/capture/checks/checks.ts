@@ -1,6 +1,6 @@
 import { type Clock, DAY_MS, RecentMap } from '../../common/index.ts'
 import type { LocalDb, Table } from '../../node/storage/index.ts'
-import type { Facts } from '../runs/index.ts'
+import type { Facts, RunKey } from '../runs/index.ts'
 import type { RunHistory } from './judge.ts'
 import { withNames } from './observe.ts'
 import { CheckRun, type MachineRuns, SHARED_MAX, type Summary } from './run.ts'
@@ -104,6 +104,12 @@ export class Checks {
     const own = this.#ownMachines(all.slice(0, all.lastIndexOf(counts.get(key) as OwnRun) + 1))
     const others = this.summaries(key).filter(({ machine }) => !this.isOwn(machine))
     return { self: this.#parts.self.id, machines: [...own, ...others] }
+  }
+
+  /** Returns whether `why` has proven something about a command, here or for a colleague. */
+  hasProof({ command, project }: RunKey): boolean {
+    const all = [this.#known.runs.get(project) ?? [], ...this.summaries(project).map(({ runs }) => runs)]
+    return all.some((runs) => runs.some(({ key, proof }) => proof && key === command))
   }
 
   isOwn(machine: string): boolean {

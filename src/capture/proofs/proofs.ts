@@ -146,16 +146,8 @@ export class Proofs {
     if (!proof || !test) return
     const { command: key, project } = await readRunKey(place)
     for (const { from, name, to } of proof.packages ?? []) {
-      const { language } = readPackages(cwd).get(name) ?? {}
-      upgrades.add({
-        project,
-        at,
-        hasPassed: false,
-        language,
-        packages: { [name]: [from, to] },
-        command: key,
-        origin,
-      })
+      const { isIndirect, language } = readPackages(cwd).get(name) ?? {}
+      upgrades.blame({ project, at, command: key, origin }, { name, from, to, language, isDirect: !isIndirect })
     }
     if (!proof.commit && !proof.failed) return
     const failed = [{ ...test, id: test.id || key }]

@@ -27,7 +27,7 @@ import {
   shapesOf,
 } from '../checks/index.ts'
 import type { Comparison } from '../comparison/index.ts'
-import { type CommandPlace, plainCommand } from '../runs/index.ts'
+import { type CommandPlace, plainCommand, readRunKey } from '../runs/index.ts'
 import { withoutFlaky } from './flaky.ts'
 import { type Obstacle, obstaclesIn } from './obstacles.ts'
 import type { SentTexts } from './sent-texts.ts'
@@ -45,7 +45,7 @@ interface RecorderParts {
   >
   readonly ways: Pick<Ways, 'failed' | 'passed' | 'stepped'>
   readonly comparison: Pick<Comparison, 'record'>
-  readonly checks: Pick<Checks, 'add' | 'stepped'>
+  readonly checks: Pick<Checks, 'add' | 'hasProof' | 'stepped'>
   readonly texts: Pick<SentTexts, 'ran'>
   readonly captures: Pick<Captures, 'fixedErrors'>
   readonly clock: Clock
@@ -231,7 +231,7 @@ export class Recorder {
     const [root, place] = [findRoot(ran.cwd), given && plainCommand(given)]
     if (IDLE.test(ran.command)) return
     const streak = checks.stepped(root, place?.command ?? ran.command)
-    if (!place || ran.isUnfinished || !isCheckRun(place.command, report)) return
+    if (!place || ran.isUnfinished) return
     const isClear = report.failed.every(({ isRetried }) => isRetried)
     // A filter hides the exit code, so only a summary shows that tests have passed.
     const hasPassed = isFiltered
@@ -239,6 +239,8 @@ export class Recorder {
       : result === 'passed'
     const { endedAt: at = 0, session, startedAt = at } = ran
     const read = async (): Promise<Observation | undefined> => {
+      // Any command's success ends the proof of its failure.
+      if (!isCheckRun(place.command, report) && !checks.hasProof(await readRunKey(place))) return undefined
       const edits = (await record)?.edits
       const code = edits && readCode(root, { edits, withWork: !hasPassed })
       const when = { at, ms: Math.max(0, at - startedAt), streak }

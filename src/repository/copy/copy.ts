@@ -21,8 +21,7 @@ import { localizeFile, mirror, type Mirroring, remove, sizeOf } from './mirror.t
 /*
  * A temporary copy of a checkout, which can show any commit with any of the uncommitted edits.
  * 1. It is a repository of its own that only reads the user's objects. A worktree would share refs, stash and settings.
- * 2. It writes no object, because Git would touch the user's file of the same object.
- * 3. It has the ignored files as they were when it was made. What a run adds is removed before the next.
+ * 2. It has the ignored files as they were when it was made. What a run adds is removed before the next.
  */
 
 /** Larger ignored folders are left out, except for installed packages. */
