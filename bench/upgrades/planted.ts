@@ -21,8 +21,9 @@ const MUTATIONS: readonly (readonly [RegExp, string])[] = [
 export const git = (cwd: string, ...args: readonly string[]): string =>
   execFileSync('git', args, { cwd, encoding: 'utf8', stdio: 'pipe', maxBuffer: Infinity }).trim()
 
-export const passes = (cwd: string, command: string): boolean =>
-  spawnSync('sh', ['-c', command], { cwd, stdio: 'ignore', timeout: 60_000 }).status === 0
+/** Returns null for a command that hangs. */
+const exitOf = (cwd: string, command: string): number | null =>
+  spawnSync('sh', ['-c', `exec ${command}`], { cwd, stdio: 'ignore', timeout: 15_000 }).status
 
 interface Mutation {
   /** The number of its commit, from the oldest. */
@@ -76,8 +77,9 @@ export function* plant(root: string, command: string, random: Random): Generator
   const used = new Set<number>()
   for (const mutation of shuffled) {
     const { at, changed, file } = mutation
-    const breaks = (commit = ''): boolean => apply(root, commit, mutation) && !passes(root, command)
-    const isSound = (commit = ''): boolean => git(root, 'checkout', '-qf', commit) === '' && passes(root, command)
+    const breaks = (commit = ''): boolean => apply(root, commit, mutation) && Number(exitOf(root, command)) > 0
+    const isSound = (commit = ''): boolean =>
+      git(root, 'checkout', '-qf', commit) === '' && exitOf(root, command) === 0
     if (used.has(at) || !breaks(tip) || !breaks(commits[at]) || ![commits[at - 1], commits[at]].every(isSound))
       continue
     const unfinished = used.add(at).size % 2 === 0 ? (at > 19 && at < 26 ? 8 : at < 20 ? 21 : 15) : Infinity

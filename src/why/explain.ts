@@ -75,6 +75,7 @@ class Search {
 
   async find(): Promise<Cause> {
     const [{ background, command, cwd, head }, trials] = [this.#question, this.#trials]
+    this.#question.onStep(`running ${command}`)
     while (!trials.target && trials.all.length < TRIES.gone) await trials.run(this.#top, (run) => this.#choose(run))
     const { first, test } = trials.target ?? {}
     const isSeen = background.failed.length === 0 || first?.failed.some(({ id }) => background.failed.includes(id))

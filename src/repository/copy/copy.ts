@@ -6,12 +6,11 @@ import {
   mkdtempSync,
   realpathSync,
   renameSync,
-  statSync,
   writeFileSync,
 } from 'node:fs'
 import { homedir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
-import { DAY_MS, orUndefined, shortHash, SwarmError } from '../../common/index.ts'
+import { orUndefined, shortHash, SwarmError } from '../../common/index.ts'
 import { isRunning, isWithin, listNames, makeTemporaryFolder, relativePath } from '../../common/files/index.ts'
 import { runGit, splitNames, tryGit, withoutRepository } from '../git.ts'
 import { findGitFolders } from '../location.ts'
@@ -27,8 +26,8 @@ import { localizeFile, mirror, type Mirroring, remove, sizeOf } from './mirror.t
 /** Larger ignored folders are left out, except for installed packages. */
 const IGNORED_BYTES_MAX = 1024 ** 3
 const PACKAGES = /(?:^|\/)(?:node_modules|\.?venv|vendor)$/
-/** The packages of a checkout are kept for the next copy if they have this many files, for one day. */
-const KEPT = { filesMin: 2_000, msMax: DAY_MS } as const
+/** With this many files, the packages of the last checkout are kept for its next copy. */
+const KEPT_FILES_MIN = 2_000
 const GIT = { msMax: 600_000 }
 
 export class Copy implements Disposable {
@@ -53,12 +52,10 @@ export class Copy implements Disposable {
     if (isWithin(root, folder))
       throw new SwarmError('SWARM_USAGE', 'the temporary folder is inside the checkout', 'Set TMPDIR to another one.')
     mkdirSync(folder, { recursive: true })
-    for (const name of listNames(folder)) {
-      const age = Date.now() - (orUndefined(() => statSync(join(folder, name)).ctimeMs) ?? 0)
-      if (name.startsWith('kept-') ? age > KEPT.msMax : !isRunning(Number.parseInt(name))) remove(join(folder, name))
-    }
-    this.#original = root
     this.#kept = join(folder, `kept-${shortHash(root, 12)}`)
+    for (const path of listNames(folder).map((name) => join(folder, name)))
+      if (path !== this.#kept && !isRunning(Number.parseInt(basename(path)))) remove(path)
+    this.#original = root
     this.scratch = mkdtempSync(join(folder, `${process.pid}-`))
     this.root = join(this.scratch, 'copy', basename(root))
     const fromHome = relativePath(homedir(), original)
@@ -114,7 +111,7 @@ export class Copy implements Disposable {
       const isLarge = !PACKAGES.test(path) && sizeOf(real, IGNORED_BYTES_MAX) > IGNORED_BYTES_MAX
       if (isLarge) this.leftOut.push(path)
       const count = isLarge ? 0 : await this.#put(real, join(this.root, path), path === 'node_modules' ? real : from)
-      if (path === 'node_modules') this.#isWorthKeeping = count >= KEPT.filesMin
+      if (path === 'node_modules') this.#isWorthKeeping = count >= KEPT_FILES_MIN
     }
   }
 
