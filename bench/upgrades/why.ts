@@ -87,7 +87,10 @@ async function measure(home: Home, { about, base, command, culprit, prepare, roo
   progress(about)
   const PATH = [join(root, '.venv/bin'), process.env['PATH']].join(delimiter)
   // The managers need the user's settings and caches.
-  const options = { cwd: root, env: { ...process.env, ...home.env, XDG_CONFIG_HOME: join(homedir(), '.config'), PATH } }
+  const options = {
+    cwd: root,
+    env: { ...process.env, ...home.env, XDG_CONFIG_HOME: join(homedir(), '.config'), PATH },
+  }
   const words = command.split(' ')
   git(root, 'checkout', '-qf', base)
   prepare?.('old')
@@ -130,8 +133,9 @@ await bench(async (scope) => {
   await home.startWith({}, 'bench')
   const rows: string[][] = []
   for (const upgrade of [...NAMED_UPGRADES, ...LATER_UPGRADES])
-    if (new RegExp(flags.upgrades).test(upgrade.breaking[0])) rows.push(await measure(home, historyOf(home.dir, upgrade)))
-  for (const [clone = '', command = ''] of clones.map((one) => one.split('='))) {
+    if (new RegExp(flags.upgrades).test(upgrade.breaking[0]))
+      rows.push(await measure(home, historyOf(home.dir, upgrade)))
+  for (const [clone = '', command = ''] of clones.map((one) => one.split(/=(.*)/))) {
     const root = join(home.dir, basename(clone))
     execFileSync('cp', ['-a', clone, root])
     for (const planted of plant(root, command, seededRandom(Number(flags.seed))).take(Number(flags.each)))

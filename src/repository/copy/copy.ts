@@ -30,7 +30,7 @@ const PACKAGES = /(?:^|\/)(?:node_modules|\.?venv|vendor)$/
 const KEPT_FILES_MIN = 2_000
 const GIT = { msMax: 600_000 }
 
-export class Copy implements Disposable {
+export class CheckoutCopy implements Disposable {
   /** The root of the copy, and a folder beside it that is removed with it. */
   readonly root: string
   readonly scratch: string

@@ -1,2 +1,2 @@
-export { Copy } from './copy.ts'
+export { CheckoutCopy } from './copy.ts'
 export { type Execute, Installed, isPackageFile, type PackageGroup } from './installed.ts'

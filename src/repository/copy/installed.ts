@@ -4,7 +4,7 @@ import { fields, orUndefined, shortHash } from '../../common/index.ts'
 import { listAncestors, listNames } from '../../common/files/index.ts'
 import { readManifest, readProjectFile } from '../files.ts'
 import { dependenciesOf, formatOf, listMembers, LOCKFILE_BYTES_MAX, parseLockfile } from '../packages/index.ts'
-import { type Copy, OWN_PACKAGES } from './copy.ts'
+import { type CheckoutCopy, OWN_PACKAGES } from './copy.ts'
 import { remove } from './mirror.ts'
 
 /*
@@ -31,7 +31,11 @@ const OF_NODE: readonly Row[] = [
   ['yarn.lock', 'node_modules', 'yarn install --pure-lockfile --ignore-scripts --prefer-offline'],
   ['bun.lock', 'node_modules', 'bun install --ignore-scripts'],
   ['package-lock.json', 'node_modules', 'npm ci --force --ignore-scripts --prefer-offline --no-audit'],
-  ['package.json', 'node_modules', 'npm install --force --ignore-scripts --no-package-lock --no-audit'],
+  [
+    'package.json',
+    'node_modules',
+    'npm install --force --ignore-scripts --no-package-lock --prefer-offline --no-audit',
+  ],
 ]
 /** These change an environment in its place. */
 const OF_PYTHON: readonly Row[] = [
@@ -78,7 +82,7 @@ const listInstalled = (folder: string): readonly string[] =>
 export class Installed {
   /** Why some commit was tried with other packages than its own. */
   failure: string | undefined
-  readonly #copy: Copy
+  readonly #copy: CheckoutCopy
   readonly #execute: Execute
   readonly #installers: Readonly<Record<'node' | 'python', Installer | undefined>>
   /** The installations that are set aside, by the hash of their packages, each with its folders. */
@@ -91,7 +95,7 @@ export class Installed {
   #held = new DisposableStack()
 
   /** The copy must show the user's state. `cwd`: the command's folder in it. */
-  constructor(copy: Copy, cwd: string, execute: Execute) {
+  constructor(copy: CheckoutCopy, cwd: string, execute: Execute) {
     this.#copy = copy
     this.#execute = execute
     this.#installers = { node: findInstaller(OF_NODE, cwd), python: findInstaller(OF_PYTHON, cwd) }
@@ -101,7 +105,7 @@ export class Installed {
 
   /**
    * Installs the packages that the copy's files ask for, and returns the hash of those in `node_modules`. `folders`: see
-   * `Copy.show`. `isFresh`: not those that the user has installed.
+   * `CheckoutCopy.show`. `isFresh`: not those that the user has installed.
    */
   async match(folders: readonly string[], isFresh = false): Promise<string> {
     const { node, python } = this.#installers
@@ -116,6 +120,11 @@ export class Installed {
     this.#trees.set(this.#shown, folders)
     for (const one of folders) move(join(this.#copy.root, one), this.#aside(this.#shown, one))
     if (!this.#trees.has(wanted) && !this.#failed.has(wanted)) {
+      // Without a lockfile, npm would take the newest of everything, and slowly.
+      for (const one of node.lockfile.endsWith('package.json') && wanted !== 'fresh'
+        ? (this.#trees.get(this.#own) ?? [])
+        : [])
+        cpSync(this.#aside(this.#own, one), join(this.#copy.root, one), { recursive: true, verbatimSymlinks: true })
       if (await this.#install(node)) return this.#takeBuilt((this.#shown = wanted))
       this.#failed.add(wanted)
       for (const one of folders) remove(join(this.#copy.root, one))
@@ -142,9 +151,12 @@ export class Installed {
       for (const name of listInstalled(join(this.#copy.root, folder))) {
         const [own, fresh] = [join(this.#aside(this.#own, folder), name), join(this.#copy.root, folder, name)]
         const { scripts, version } = readManifest(fresh)
-        const isBuilt = /install/.test(Object.keys(fields(scripts)).join()) || existsSync(join(fresh, 'binding.gyp'))
-        if (isBuilt && lstatSync(fresh).isDirectory() && readManifest(own)['version'] === version)
-          cpSync(own, fresh, { recursive: true, verbatimSymlinks: true })
+        const isBuilt =
+          Object.keys(fields(scripts)).some((one) => /^(?:pre|post)?install$/.test(one)) ||
+          existsSync(join(fresh, 'binding.gyp'))
+        if (!isBuilt || !lstatSync(fresh).isDirectory() || readManifest(own)['version'] !== version) continue
+        remove(fresh)
+        cpSync(own, fresh, { recursive: true, verbatimSymlinks: true })
       }
     return tree
   }
