@@ -1,25 +1,28 @@
 /*
- * Fits the weights of `src/repository/precedents/rank.ts` to the feature commits of some repositories:
+ * Fits the weights of `src/repository/precedents/rank.ts` to the commits of some repositories:
  *
- *   npm run train:precedents -- GIT_DIR GIT_DIR...
+ *   npm run train:precedents -- GIT_DIR GIT_DIR... [TASKS.jsonl]
  *
- * A subject is the goal, and only its parent's files and ancestors are visible. The newest 150 feature commits of each
- * repository are left for measuring. The second round starts from the present first one, so run it twice after a change.
+ * The subject of a feature or a fix is the goal, and only its parent's files and ancestors are visible. The newest 150 of
+ * each repository are left for measuring. A line of TASKS has `repo`, `commit`, and the `text` of the issue that it closed.
+ * The second round starts from the present first one, so run it twice after a change.
  */
-import { writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { runGit } from '../src/repository/git.ts'
-import { readCommits } from '../src/repository/precedents/commits.ts'
+import { type IndexedCommit, readCommits } from '../src/repository/precedents/commits.ts'
 import { type CandidateFile, measure, type Measures, withCompanions } from '../src/repository/precedents/features.ts'
 import { readView, type StoredIndex, type View } from '../src/repository/precedents/history.ts'
 import { chanceOf, measuresOf, ranked, seedsOf } from '../src/repository/precedents/rank.ts'
 
-const [LEFT_OUT, TAKEN] = [150, 200]
+const [LEFT_OUT, TAKEN] = [150, 110]
+/** An issue counts as this many subjects, because it is worded as users ask. */
+const ISSUE_WEIGHT = 5
 /** One in so many goals is also asked in another repository, where no answer is strong. */
 const FOREIGN_EVERY = 3
-const FEATURE = /^(?:feat(?:ure)?(?:\([^)]*\))?!?:|(?:add|implement|support|introduce) )/i
-const RELATED = new Set(['together', 'sameFolder', 'sameName'])
-const ROUNDS = 300
+const FEATURE = /^(?:(?:feat(?:ure)?|fix)(?:\([^)]*\))?!?:|(?:add|implement|support|introduce) )/i
+const RELATED = new Set(['together', 'along', 'sameFolder', 'sameName'])
+const ROUNDS = 150
 const ADAM = { step: 0.08, first: 0.9, second: 0.99 }
 /** Strength of the L2 penalty, relative to one goal. */
 const PENALTY = 0.3
@@ -55,30 +58,49 @@ function fit(groups: readonly Group[], names: readonly string[]): Measures {
   return Object.fromEntries(names.map((name, at) => [name, Number(weights[at]?.value.toFixed(2))]))
 }
 
+const wantedBy = ({ changes, isMass }: IndexedCommit): readonly string[] =>
+  isMass ? [] : changes.flatMap(({ from, path, status }) => (status === 'added' ? [] : (from ?? path)))
+
 async function featuresOf(root: string) {
   const log = await runGit(root, ['log', '--no-merges', '--topo-order', '--format=%H %s'])
   const ids = [...log.matchAll(/^(\w+) (.*)/gm)].flatMap(([, id = '', subject = '']) =>
     FEATURE.test(subject) ? id : [],
   )
-  return (await readCommits(root, ids))
-    .map(({ changes, id, isMass, subject }) => ({
-      id,
-      goal: subject.replace(/^\w+(?:\([^)]*\))?!?:\s*/, '').replaceAll(/\(?#\d+\)?/g, ''),
-      wanted: isMass ? [] : changes.flatMap(({ from, path, status }) => (status === 'added' ? [] : (from ?? path))),
+  const features = (await readCommits(root, ids.slice(0, 2 * (LEFT_OUT + TAKEN))))
+    .map((commit) => ({
+      id: commit.id,
+      goal: commit.subject.replace(/^\w+(?:\([^)]*\))?!?:\s*/, '').replaceAll(/\(?#\d+\)?/g, ''),
+      wanted: wantedBy(commit),
+      weight: 1,
     }))
     .filter(({ wanted }) => wanted.length > 0)
-    .slice(LEFT_OUT, LEFT_OUT + TAKEN)
+  const own = await Array.fromAsync(
+    tasks.filter(({ repo }) => repo === root),
+    async ({ commit, text }) => {
+      const wanted = (await readCommits(root, [commit])).flatMap(wantedBy)
+      return { id: commit, goal: text, wanted, weight: ISSUE_WEIGHT }
+    },
+  )
+  return [...features.slice(LEFT_OUT, LEFT_OUT + TAKEN), ...own]
 }
 
 function observed(view: View, goal: string, wanted: readonly string[]) {
-  const { candidates: alone, ...measured } = measure(view, goal)
+  const { candidateAt, candidates: alone, ...measured } = measure(view, goal)
   const shareOf = ({ at }: CandidateFile): number =>
     Number(wanted.includes(view.files[at]?.path ?? '')) / (wanted.length || 1)
-  const candidates = withCompanions(view, alone, seedsOf(alone)).map((one) => ({ ...one, share: shareOf(one) }))
+  const candidates = withCompanions(view, { candidateAt, candidates: alone }, seedsOf(alone)).map((one) => ({
+    ...one,
+    share: shareOf(one),
+  }))
   return { candidates, measured, isForeign: wanted.length === 0 }
 }
 
-const roots = process.argv.slice(2)
+const { lists = [], roots = [] } = Object.groupBy(process.argv.slice(2), (one) =>
+  one.endsWith('.jsonl') ? 'lists' : 'roots',
+)
+const tasks = lists
+  .flatMap((file) => readFileSync(file, 'utf8').match(/.+/g) ?? [])
+  .map((line) => JSON.parse(line) as Readonly<Record<'commit' | 'repo' | 'text', string>>)
 if (roots.length < 2) throw new Error('usage: npm run train:precedents -- GIT_DIR GIT_DIR...')
 const features = await Promise.all(roots.map(featuresOf))
 const all: ReturnType<typeof observed>[] = []
@@ -86,9 +108,9 @@ for (const [at, root] of roots.entries()) {
   const stored: StoredIndex = { commits: new Map(), contents: new Map() }
   const foreign = features.filter((_, other) => other !== at).flat()
   let view: View | undefined
-  for (const [n, { goal, id, wanted }] of (features[at] ?? []).entries()) {
+  for (const [n, { goal, id, wanted, weight }] of (features[at] ?? []).entries()) {
     view = await readView(root, `${id}^`, stored, view)
-    all.push(observed(view, goal, wanted))
+    all.push(...Array.from<(typeof all)[number]>({ length: weight }).fill(observed(view, goal, wanted)))
     if (n % FOREIGN_EVERY === 0) all.push(observed(view, foreign[(2 * n) % foreign.length]?.goal ?? '', []))
   }
 }

@@ -52,25 +52,33 @@ export function Changes({
 }
 
 export function Precedent({ precedent }: { readonly precedent: NonNullable<GuideAnswer['precedent']> }): JSX.Element {
-  const { checks, commits, files, project, times: all } = precedent
+  const { checks, commits, files, project, strong, times: all } = precedent
   const where = project === undefined ? 'here' : `in ${shortName(project)}`
   return (
     <article>
       <h2>
         {commits.length === 0
           ? 'Files that fit these words'
-          : `Done ${where} ${all > 1 ? counted(all, 'time') : 'before'}`}{' '}
-        <Badge kind="known">Precedent</Badge>
+          : all > 1
+            ? `Done ${where} ${counted(all, 'time')}`
+            : `The closest commit ${where}`}{' '}
+        <Badge kind={strong ? 'known' : 'similar'}>Precedent</Badge>
       </h2>
       <ul class="precedent">
         {files
           .filter(({ likely }) => likely)
-          .map(({ like, line, path, siblings, times }) => (
+          .map(({ last, like, line, path, siblings, times }) => (
             <li key={path}>
               {like ? <FilePlus /> : <FileDiff />} {like ? 'Add' : 'Change'}{' '}
               <code>{like || !line ? path : `${path}:${line}`}</code>
               {!like && siblings ? ` and ${siblings} beside it` : ''}{' '}
-              <small>{like ? `like ${like}` : all > 1 && times > 0 && `${times} of ${all} times`}</small>
+              <small>
+                {last
+                  ? `last: ${last.id.slice(0, 7)} ${last.subject}`
+                  : like
+                    ? `like ${like}`
+                    : all > 1 && times > 0 && `${times} of ${all} times`}
+              </small>
             </li>
           ))}
         {checks.map(({ run, why }) => (
@@ -84,6 +92,26 @@ export function Precedent({ precedent }: { readonly precedent: NonNullable<Guide
             <small>
               <Time at={at} />
             </small>
+          </li>
+        ))}
+      </ul>
+    </article>
+  )
+}
+
+export function Facts({ facts }: { readonly facts: NonNullable<GuideAnswer['facts']> }): JSX.Element {
+  const { kind, rows, title } = facts
+  return (
+    <article>
+      <h2>
+        {title} <Badge kind="known">This repository</Badge>
+      </h2>
+      <ul class="precedent">
+        {rows.map(({ body, note, what }) => (
+          <li key={what}>
+            {kind === 'commands' || kind === 'scripts' ? <code>{what}</code> : <strong>{what}</strong>}{' '}
+            <small>{note}</small>
+            {body && <p>{body}</p>}
           </li>
         ))}
       </ul>

@@ -3,7 +3,7 @@ import { Fragment, type JSX } from 'preact'
 import { ago } from '../src/common/moment.ts'
 import * as say from '../src/answer/render/words.ts'
 import { FoundCard } from './answer-card.tsx'
-import { Changes, Page, Precedent } from './answer-project.tsx'
+import { Facts, Changes, Page, Precedent } from './answer-project.tsx'
 import type { Asked, Question } from './asking.ts'
 import { type Draft, write } from './draft.ts'
 import { GuideText, SolutionText, Text, Warnings } from './item-text.tsx'
@@ -22,6 +22,7 @@ export function WholeAnswer({ answer, question }: Shown): JSX.Element {
   const isKnown = verdict === 'known'
   const parts = {
     precedent: guide?.precedent && <Precedent precedent={guide.precedent} />,
+    facts: guide?.facts && <Facts facts={guide.facts} />,
     page: guide?.page && <Page page={guide.page} />,
     fixes: <Fixes answer={resolve} isSettled={isKnown} />,
     guide: guide && <Guide answer={guide} />,

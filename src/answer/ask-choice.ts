@@ -1,6 +1,6 @@
 import { distinctTerms, MEMORY_SAME, stem } from '../common/index.ts'
 import { GOAL, isComplaint, stop, synonymsOf } from '../resolve/concepts/index.ts'
-import { isTeamNote } from './render/index.ts'
+import { isTeamNote, isWorthShowing } from './render/index.ts'
 import type { Answer, Fix, GuideAnswer } from './schemas/index.ts'
 
 /* Decides what a person is shown for a text that may be an error, a goal or a question. Pure. */
@@ -23,7 +23,7 @@ export interface Answers {
 }
 
 /** `guide-title`: a guide to another goal, or for a complaint, is only named. */
-export const PARTS = ['precedent', 'page', 'fixes', 'guide', 'guide-title', 'memories'] as const
+export const PARTS = ['facts', 'precedent', 'page', 'fixes', 'guide', 'guide-title', 'memories'] as const
 
 export interface Chosen extends Answers {
   readonly verdict: Answer['verdict']
@@ -49,28 +49,35 @@ export const isQuestion = (text: string): boolean =>
 /** Returns the answers that are worth showing, and their order. */
 export function choose(all: Answers, text: string): Chosen {
   const best = bestOf({ ...all, memories: memoriesBeside(all, text) }, text)
-  const precedent = precedentOf(best, text)
-  const verdict = precedent ? 'known' : verdictOf(best)
+  const [precedent, facts] = [precedentOf(best, text), factsOf(best)]
+  const found = verdictOf(best)
+  const verdict = precedent?.strong ? 'known' : precedent && found === 'nothing' ? 'possible' : found
   const guide = best.guide?.guide
   const isOnlyNamed = guide?.band === 'similar' && (guide.differs.length > 0 || isComplaint(text))
   const steps = guide && (isOnlyNamed ? 'guide-title' : 'guide')
-  const hasFixes = precedent
+  const hasFixes = precedent?.strong
     ? best.resolve.fixes.some((fix) => isTeamNote(fix) || isCloseFix(fix))
     : best.resolve.verdict !== 'nothing' || verdict === 'nothing'
   const fixes = hasFixes && 'fixes'
-  const found = isGuideFirst(best, text) ? ([steps, fixes] as const) : ([fixes, steps] as const)
+  const items = isGuideFirst(best, text) ? ([steps, fixes] as const) : ([fixes, steps] as const)
   const memories = best.memories.length > 0 && 'memories'
-  const rest = areMemoriesFirst(best) ? ([memories, ...found] as const) : ([...found, memories] as const)
-  const order = [precedent && 'precedent', pageOf(best) && 'page', ...rest] as const
+  const rest = areMemoriesFirst(best) ? ([memories, ...items] as const) : ([...items, memories] as const)
+  const page = pageOf(best) && 'page'
+  const own = facts?.kind === 'scripts' ? ([page, 'facts'] as const) : ([facts && 'facts', page] as const)
+  const order = precedent?.strong
+    ? (['precedent', ...own, ...rest] as const)
+    : ([...own, precedent && 'precedent', ...rest] as const)
   const banded = best.memories.map((one) => ({ ...one, band: memoryBand(one) }))
   return { verdict, order: order.flatMap((part) => part || []), ...best, memories: banded }
 }
 
-/** Returns a strong precedent, unless the text is an error or a question for a fact. */
-const precedentOf = ({ guide, resolve }: Answers, text: string) =>
-  guide?.precedent?.strong && resolve.verdict !== 'known' && GOAL.test(text) && !isComplaint(text)
+/** Returns the precedent of a task or a bug report. Keywords and the message of a program are neither. */
+const precedentOf = ({ guide, resolve: { problem, verdict } }: Answers, text: string) =>
+  isWorthShowing(guide?.precedent) && verdict !== 'known' && !areKeywords(text) && !(problem?.type ?? problem?.code)
     ? guide.precedent
     : undefined
+
+const factsOf = ({ guide, resolve }: Answers) => (resolve.verdict === 'known' ? undefined : guide?.facts)
 
 /** Returns the page of the checkout, unless a fix is known. A note of the team is among the fixes. */
 const pageOf = ({ guide, resolve }: Answers) =>
@@ -101,7 +108,7 @@ function memoriesBeside({ guide, memories, resolve }: Answers, text: string): re
   // A remembered answer names its item, and is skipped if that item is already shown.
   const shown = [...resolve.fixes, ...(guide?.guide ? [guide.guide] : [])].map(({ id }) => `(${id})`)
   // One that the node kept of its own answer may be the built-in advice that a page replaces.
-  const hasPage = guide?.page?.fits || resolve.fixes.some(({ file }) => file)
+  const hasPage = guide?.page?.fits || guide?.facts || resolve.fixes.some(({ file }) => file)
   return memories
     .filter(({ question, score = 0 }) => score >= MEMORY_LIKE || hasAllWords(question, text))
     .filter(
@@ -126,7 +133,7 @@ const isKnown = (memory: Remembered): boolean => memoryBand(memory) === 'known'
 
 function verdictOf(answers: Answers): Answer['verdict'] {
   const { guide, memories, resolve } = answers
-  if (pageOf(answers)?.fits) return 'known'
+  if (pageOf(answers)?.fits || factsOf(answers)) return 'known'
   if (resolve.verdict === 'known' || guide?.guide?.band === 'known' || memories.some(isKnown)) return 'known'
   return resolve.verdict === 'possible' || guide?.guide || pageOf(answers) || memories.length > 0
     ? 'possible'
@@ -141,16 +148,16 @@ function bestOf(all: Answers, text: string): Answers {
   const { guide, memories, resolve } = all
   // For a complaint, a built-in guide with some of its words is noise.
   const isNoise = guide?.guide?.starter && isComplaint(text)
-  if (verdictOf(all) !== 'known') return isNoise ? { ...all, guide: null } : all
+  if (verdictOf(all) !== 'known') return guide && isNoise ? { ...all, guide: { ...guide, guide: null } } : all
   const none = { verdict: 'nothing' as const, match: 'none' as const, fixes: [], more: 0, receipt: null }
-  const isBuiltIn = (guide?.guide?.starter || pageOf(all)) && !memories.some(isKnown)
+  const isBuiltIn = (guide?.guide?.starter || pageOf(all) || factsOf(all)) && !memories.some(isKnown)
   const isKeywords = areKeywords(text)
   const isKept = (fix: Fix): boolean =>
     isKeywords ? !fix.starter && fix.confidence >= TEAM_ITEM_MIN : isTeamNote(fix, TEAM_ITEM_MIN) || isCloseFix(fix)
   const kept = isBuiltIn ? resolve.fixes.filter(isKept) : []
   return {
     resolve: resolve.verdict === 'known' ? resolve : { ...resolve, ...(kept[0] ? { fixes: kept, more: 0 } : none) },
-    guide: guide?.guide?.band === 'known' || pageOf(all) ? guide : null,
+    guide: guide?.guide?.band === 'known' || pageOf(all) || factsOf(all) ? guide : null,
     memories: isBuiltIn && isKeywords ? memories : memories.filter(isKnown),
   }
 }

@@ -34,7 +34,7 @@ export interface AnswerParts {
   readonly team: TeamKnowledge
   /** Finds the errors of an output. A second call for the same output does not read it again. */
   readonly readErrors: (input: ResolveInput) => Promise<Problem>
-  readonly precedents: Pick<Precedents, 'elsewhere' | 'here'>
+  readonly precedents: Pick<Precedents, 'elsewhere' | 'facts' | 'here'>
   /** The readers of the log of commands, which only a node has. */
   readonly comparison?: Pick<Comparison, 'changed'>
   readonly proofs?: Pick<Proofs, 'lastPass'>

@@ -1,15 +1,15 @@
-import { existsSync, globSync, lstatSync, mkdirSync, realpathSync } from 'node:fs'
+import { existsSync, globSync, lstatSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { type Fields, fields, firstChars, shortHash } from '../common/index.ts'
-import { outputError } from '../common/files/index.ts'
+import { outputError, replaceFile } from '../common/files/index.ts'
 import type { ItemView } from '../knowledge/items/index.ts'
-import { findProject } from '../repository/index.ts'
+import { findProject, findRoot } from '../repository/index.ts'
 import { bodyOfItem, frontAndBodyOf, frontOfItem, pageText } from '../repository/markdown/index.ts'
 import { findPages, readPage } from '../repository/pages/index.ts'
 import { findRunningNode, type Query, requireProject, send, textOf } from './client.ts'
 import type { Flags } from './commands.ts'
 import { sayLag } from './lag.ts'
-import { SILENCE_MS, writeAtomically } from './line-files.ts'
+import { SILENCE_MS } from './line-files.ts'
 import { counted, joinLines, plain, say, show } from './print.ts'
 
 /*
@@ -54,6 +54,8 @@ const SKILLS: Format = {
 const checksumOf = (text: string): string =>
   shortHash(text.replaceAll('\r\n', '\n').replace(/^ *checksum: .*\n/m, ''), 12)
 
+export const isEditedPage = (text: string): boolean => /^ *checksum: \W?(\w+)/m.exec(text)?.[1] !== checksumOf(text)
+
 function textFor(item: Exported, format: Format, file: string): string {
   const withChecksum = (checksum: string): string => pageText(...format.pageOf(item, { checksum }, file))
   return withChecksum(checksumOf(withChecksum('')))
@@ -67,9 +69,9 @@ function findExported(folder: string, format: Format) {
       const file = join(folder, name)
       const text = lstatSync(file).isFile() ? readPage(file) : ''
       const { front } = frontAndBodyOf(text)
-      const { checksum, id } = { ...front, ...fields(front['metadata']) }
+      const { id } = { ...front, ...fields(front['metadata']) }
       return typeof id === 'string' && id.startsWith('k_')
-        ? [[id, { file, text, isEdited: checksum !== checksumOf(text) }] as const]
+        ? [[id, { file, text, isEdited: isEditedPage(text) }] as const]
         : []
     }),
   )
@@ -91,7 +93,7 @@ function chooseNewFile({ id, title }: Exported, folder: string, format: Format):
   return free
 }
 
-async function write(items: readonly Exported[], folder: string, format: Format) {
+function write(items: readonly Exported[], folder: string, format: Format) {
   const before = findExported(folder, format)
   const result = { folder, written: [] as string[], unchanged: [] as string[], edited: [] as string[] }
   for (const item of items) {
@@ -107,7 +109,7 @@ async function write(items: readonly Exported[], folder: string, format: Format)
       result[state].push(file)
       if (state !== 'written') continue
       mkdirSync(dirname(file), { recursive: true })
-      await writeAtomically(file, [text], 0o666)
+      replaceFile(file, (draft) => writeFileSync(draft, text, { flush: true }))
     } catch (error) {
       throw outputError(folder, error)
     }
@@ -143,8 +145,8 @@ export async function exportPages(query: Query, flags: Flags<'export'>): Promise
   const items = all.filter(isSound)
   await sayLag(flags)
   const guides = items.filter(({ kind }) => kind === 'guide')
-  const pages = flags.markdown === undefined ? undefined : await write(items, flags.markdown, PAGES)
-  const skills = flags.skills === undefined ? undefined : await write(guides, flags.skills, SKILLS)
+  const pages = flags.markdown === undefined ? undefined : write(items, flags.markdown, PAGES)
+  const skills = flags.skills === undefined ? undefined : write(guides, flags.skills, SKILLS)
   if (items.length < all.length)
     say(`  left out ${counted(all.length - items.length, 'item')}: unconfirmed, failing, retired or suspicious`)
   if (!flags.all && unnamed.length > 0)
@@ -153,7 +155,7 @@ export async function exportPages(query: Query, flags: Flags<'export'>): Promise
     )
   for (const file of [pages, skills].flatMap((one) => (one ? [...one.written, ...one.unchanged, ...one.edited] : [])))
     sayPlaceholder(file)
-  if (pages) sayUnread([...pages.written, ...pages.unchanged])
+  if (pages) await sayUnread([...pages.written, ...pages.unchanged])
   return show(flags, { schema: 1, pages, skills }, () =>
     joinLines(pages && resultText(pages, 'page'), skills && resultText(skills, 'skill')),
   )
@@ -173,20 +175,17 @@ function sayPlaceholder(file: string): void {
   }
 }
 
-function sayUnread(files: readonly string[]): void {
+async function sayUnread(files: readonly string[]): Promise<void> {
   if (files.length === 0) return
-  const read = new Set(findPages(realpathSync(dirname(resolve(files[0] ?? '')))).files)
+  const read = new Set((await findPages(findRoot(realpathSync(dirname(resolve(files[0] ?? '')))))).files)
   const unread = files.filter((file) => existsSync(file) && !read.has(realpathSync(file)))
   if (unread.length > 0)
     say(
-      `  ${counted(unread.length, 'page')} will answer no question: only the first 500 pages below docs/ of a checkout are read`,
+      `  ${counted(unread.length, 'page')} will answer no question yet: outside docs/ a page must be in Git, and a checkout may have 500`,
     )
 }
 
-function resultText(
-  { edited, folder, others, unchanged, written }: Awaited<ReturnType<typeof write>>,
-  noun: string,
-): string {
+function resultText({ edited, folder, others, unchanged, written }: ReturnType<typeof write>, noun: string): string {
   return joinLines(
     `wrote ${counted(written.length, noun)} to ${plain(folder)}; ${unchanged.length} unchanged`,
     ...edited.map((file) => `  kept ${plain(file)}, which was edited; delete it to get the text of its item`),

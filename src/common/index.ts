@@ -43,3 +43,13 @@ export { DAY_MS } from './moment.ts'
 export { joinLines, joinParagraphs, shellWord } from './text.ts'
 export { shellIn, VALUED_VARIABLES } from './variables.ts'
 export { lastChars } from './cut.ts'
+export {
+  codeName,
+  codeNamesIn,
+  hashedTerms,
+  hashesOf,
+  hashOfTerm,
+  scoreTexts,
+  stemmedWords,
+  type Terms,
+} from './text-search.ts'

@@ -1,8 +1,13 @@
-/** Words that occur in the errors of every tool. */
-const STOP = new Set(
-  'a an and are as at be by do for from had has have if in is it its of on or so than that the then there this to was were will with you your'.split(
-    ' ',
-  ),
+const wordSet = (words: string): ReadonlySet<string> => new Set(words.split(/\s+/))
+
+/** Words that no stored index has. A change needs a new version of `search.db`. */
+const UNINDEXED =
+  wordSet(`a an and are as at be by do for from had has have if in is it its of on or so than that the then
+  there this to was were will with you your`)
+/** The stop words of every search: those of English grammar, and of asking. */
+export const FUNCTION_WORDS = UNINDEXED.union(
+  wordSet(`about been being but can could did does doing having how i into just like me my our please should such their them
+    these they those us we what when where which while who why would`),
 )
 /** A compound of more characters is data, not a word. */
 const WHOLE_CHARS_MAX = 40
@@ -94,7 +99,7 @@ export const wordsOf = (text: string, max: number): string[] => {
 }
 
 function push(out: string[], term: string): void {
-  if (term.length < 2 || term.length > PART_CHARS_MAX || STOP.has(term)) return
+  if (term.length < 2 || term.length > PART_CHARS_MAX || UNINDEXED.has(term)) return
   if ((term.length <= 2 || term.length > 6) && DIGITS.test(term)) return
   if (term.length >= HEX_CHARS_MIN && HEX.test(term)) return
   out.push(term)

@@ -65,3 +65,4 @@ export {
   type TextToRead,
 } from './readings.ts'
 export { type FailedTest, jobsIn, readTests, type TestReport } from './tests/report.ts'
+export { isTelling } from './match/words.ts'

@@ -1,4 +1,12 @@
-import { distinctTerms, type Spellings, stem, terms, withBigrams, withoutBigrams } from '../common/index.ts'
+import {
+  distinctTerms,
+  FUNCTION_WORDS,
+  type Spellings,
+  stem,
+  terms,
+  withBigrams,
+  withoutBigrams,
+} from '../common/index.ts'
 import { GOAL, isComplaint, synonymsOf } from './concepts/index.ts'
 import { hashOf, weightOf } from './match/words.ts'
 
@@ -7,12 +15,10 @@ import { hashOf, weightOf } from './match/words.ts'
  * item is a possible match when it has their words. People type them from memory, so other spellings count too.
  */
 
-/** Stop words of questions. */
-const STOP_WORDS = new Set(
-  'about after always can could did does don doesn dont doesnt fail failed failing fails fix get gets getting happen happens help how isn its just keep keeps mean means me my not our please problem say says see should solve still stuck that this us use used using what when where which while who why work working works would wrong'.split(
-    ' ',
-  ),
-)
+/** Words with which people say that something is wrong. */
+const COMPLAINING =
+  'after always don doesn dont doesnt fail failed failing fails fix get gets getting happen happens help isn keep keeps mean means not problem say says see solve still stuck use used using work working works wrong'
+const IGNORED = FUNCTION_WORDS.union(new Set(COMPLAINING.split(' ')))
 /** Weight from which a word says something: `error`, `build` and `npm` do not. */
 const WEIGHT_MIN = 3
 
@@ -91,7 +97,7 @@ export function rootsOf(text: string, isWanted: (word: string) => boolean = () =
 }
 
 /** Words of a typed question that say nothing about its subject. */
-const FILLERS = new Set([...STOP_WORDS, ...'am any here instead into need way we'.split(' ')])
+const FILLERS = new Set([...IGNORED, ...'am any here instead into need way we'.split(' ')])
 
 /** Returns the roots of a typed question; none for the output of a program. */
 export const askedRoots = ({ excerpt, typed }: Asked): readonly string[] =>

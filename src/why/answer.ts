@@ -16,7 +16,7 @@ interface BlamedCommit {
   readonly range?: readonly string[] | undefined
 }
 
-export type Cause =
+export type ProvenCause =
   | { readonly cause: 'flaky'; readonly failed: number; readonly passed: number }
   | { readonly cause: 'edits'; readonly files: readonly string[]; readonly passes_without: boolean }
   | ({ readonly cause: 'commit' } & BlamedCommit)
@@ -34,7 +34,7 @@ export type Cause =
     }
   | { readonly cause: 'unknown'; readonly tried: string; readonly next: string }
 
-export type WhyAnswer = Cause & {
+export type WhyAnswer = ProvenCause & {
   readonly command: string
   /** The failure that is explained. The id is empty for a command without failed tests. */
   readonly test:

@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path'
 import type { Background } from '../capture/proofs/index.ts'
 import { badInput, counted, firstChars } from '../common/index.ts'
-import { type Copy, isPackageFile } from '../repository/copy/index.ts'
+import { type CheckoutCopy, isPackageFile } from '../repository/copy/index.ts'
 import {
   type Ancestor,
   parseDiff,
@@ -13,7 +13,7 @@ import {
   readUserEmail,
 } from '../repository/index.ts'
 import type { FailedTest } from '../resolve/index.ts'
-import type { Cause, WhyAnswer } from './answer.ts'
+import type { ProvenCause, WhyAnswer } from './answer.ts'
 import type { RunResult } from './failure.ts'
 import { narrowPackages } from './packages.ts'
 import { bisect, minimise } from './search.ts'
@@ -36,7 +36,7 @@ const COMMITS_MAX = 4_097
 const clean = (commit: string): TrialState => ({ commit, files: [] })
 const short = (commit: string): string => commit.slice(0, 7)
 
-export async function explain(question: WhyQuestion, copy: Copy): Promise<WhyAnswer> {
+export async function explain(question: WhyQuestion, copy: CheckoutCopy): Promise<WhyAnswer> {
   const [started, trials] = [Date.now(), new Trials(question, copy)]
   const search = new Search(question, trials, { commit: question.head, files: copy.edits })
   const cause = await search
@@ -73,7 +73,7 @@ class Search {
     if (text !== this.#known) this.#question.onStep((this.#known = text))
   }
 
-  async find(): Promise<Cause> {
+  async find(): Promise<ProvenCause> {
     const [{ background, command, cwd, head }, trials] = [this.#question, this.#trials]
     this.#question.onStep(`running ${command}`)
     while (!trials.target && trials.all.length < TRIES.gone) await trials.run(this.#top, (run) => this.#choose(run))
@@ -110,7 +110,7 @@ class Search {
     throw badInput(`no failed test has "${wanted}" in its name`, `These fail: ${names.join('; ')}`)
   }
 
-  async afterStop(error: unknown): Promise<Cause> {
+  async afterStop(error: unknown): Promise<ProvenCause> {
     if (!(error instanceof Stopped)) throw error
     const count = (wanted: string): number =>
       this.#trials.outcomesOf(this.#top).filter((one) => one === wanted).length
@@ -129,7 +129,7 @@ class Search {
     return { cause: 'unknown', tried, next: 'Make the test steady, or name a command that runs only this test.' }
   }
 
-  async #inEdits(): Promise<Cause> {
+  async #inEdits(): Promise<ProvenCause> {
     const [{ head, root }, trials] = [this.#question, this.#trials]
     this.#know(`it comes with your ${counted(this.#top.files.length, 'uncommitted file')}`)
     // A manifest cannot be installed without its lockfile.
@@ -153,7 +153,7 @@ class Search {
   }
 
   /** `tip` fails. */
-  async #inCommits(tip: string): Promise<Cause> {
+  async #inCommits(tip: string): Promise<ProvenCause> {
     const [{ background, root }, trials] = [this.#question, this.#trials]
     const line = await readAncestors(root, tip, COMMITS_MAX)
     const stateAt = (at: number): TrialState => clean(line[at]?.id ?? '')
@@ -196,7 +196,7 @@ class Search {
     return this.#blame(line.slice(found.bad, found.good), stateAt(found.good))
   }
 
-  #withoutPass(line: readonly Ancestor[], oldest: number): Cause {
+  #withoutPass(line: readonly Ancestor[], oldest: number): ProvenCause {
     const isAll = oldest === line.length - 1
     const since = `it fails back to ${short(line[oldest]?.id ?? '')}, ${counted(oldest, 'commit')} ago`
     return {
@@ -207,7 +207,7 @@ class Search {
   }
 
   /** `commits`: those after `good`, the newest first. Only that one is known to fail. */
-  async #blame(commits: readonly Ancestor[], good: TrialState): Promise<Cause> {
+  async #blame(commits: readonly Ancestor[], good: TrialState): Promise<ProvenCause> {
     const [{ root }, trials] = [this.#question, this.#trials]
     const [{ at = 0, author = '', email, id = '', parents = [], subject = '' } = {}] = commits
     const [, merged] = parents

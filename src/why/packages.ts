@@ -1,6 +1,6 @@
 import type { PackageGroup } from '../repository/copy/index.ts'
 import { levelOf } from '../capture/runs/index.ts'
-import type { Cause } from './answer.ts'
+import type { ProvenCause } from './answer.ts'
 import { minimise } from './search.ts'
 import { type Traces, weigh } from './suspicion.ts'
 import type { Trials, TrialState } from './trials.ts'
@@ -18,7 +18,7 @@ export async function narrowPackages(
   trials: Trials,
   traces: Traces,
   { bad, good }: Readonly<Record<'bad' | 'good', TrialState>>,
-): Promise<Extract<Cause, { readonly cause: 'packages' | 'environment' }> | undefined> {
+): Promise<Extract<ProvenCause, { readonly cause: 'packages' | 'environment' }> | undefined> {
   const tree = await trials.show(good)
   if (tree === (await trials.show(bad))) return undefined
   // Only `show` knows the folders of an installation that has just been made.

@@ -1,9 +1,8 @@
 import { basename, join } from 'node:path'
 import { isSource } from '../capture/index.ts'
 import { readClues } from '../capture/runs/index.ts'
-import { firstChars } from '../common/index.ts'
+import { firstChars, codeNamesIn, stemmedWords } from '../common/index.ts'
 import { findRoot, parseDiff, readProjectFile } from '../repository/index.ts'
-import { namesIn, wordsIn } from '../repository/precedents/index.ts'
 import type { FailedTest } from '../resolve/index.ts'
 
 /* Weighs changes by their link to an error. A wrong weight costs runs, and never changes a result. */
@@ -20,8 +19,8 @@ const PRIOR = { source: 1, test: 0.3, other: 0.05 } as const
 
 const termsIn = (text: string): ReadonlySet<string> =>
   new Set([
-    ...wordsIn(firstChars(text, TEXT_CHARS)).map(({ stem }) => stem),
-    ...namesIn(firstChars(text, TEXT_CHARS)),
+    ...stemmedWords(firstChars(text, TEXT_CHARS)).map(({ stem }) => stem),
+    ...codeNamesIn(firstChars(text, TEXT_CHARS)),
   ])
 
 const termOfFile = (file: string): string => `/${basename(file).replace(/\..*/, '')}`

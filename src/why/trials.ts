@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { relativePath } from '../common/files/index.ts'
-import { type Copy, Installed } from '../repository/copy/index.ts'
+import { type CheckoutCopy, Installed } from '../repository/copy/index.ts'
 import type { FailedTest } from '../resolve/index.ts'
 import { outcomeOf, readResult, type RunResult } from './failure.ts'
 import type { TrialOutcome } from './search.ts'
@@ -68,12 +68,12 @@ export class Trials {
   /** The failure that is explained, and the run that first showed it. */
   target: { readonly test: FailedTest; readonly first: RunResult } | undefined
   readonly #setup: TrialSetup
-  readonly #copy: Copy
+  readonly #copy: CheckoutCopy
   readonly #cwd: string
   readonly #until: number
   #installed: Installed | undefined
 
-  constructor(setup: TrialSetup, copy: Copy) {
+  constructor(setup: TrialSetup, copy: CheckoutCopy) {
     this.#setup = setup
     this.#copy = copy
     this.#cwd = join(copy.root, relativePath(setup.root, setup.cwd))

@@ -59,6 +59,14 @@ test('exported pages are one with their items, keep edits, and answer without a 
   const steps = await json('guide', 'add a payment provider')
   assert.deepEqual([steps.guide, steps.page.passage.includes('List it')], [null, true])
 
+  assert.match((await cli('import', '--project', 'docs')).stderr, /updated k_.*updated k_/s)
+  const taken = await json('resolve', LOCKED)
+  assert.deepEqual(
+    [taken.fixes.length, taken.fixes[0].solution.action, taken.fixes[0].file],
+    [1, 'Ask first', undefined],
+  )
+  assert.equal((await json('guide', 'add a payment provider')).guide.steps.at(-1).do, 'List it')
+
   const [stranger, clone] = [new Home(t), scratch(t)]
   commitEndpoints(clone)
   cpSync(join(cwd, 'docs'), join(clone, 'docs'), { recursive: true })

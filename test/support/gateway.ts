@@ -211,6 +211,7 @@ export function gatewayBench({
     whyCaptureOff: async () => undefined,
     precedents: {
       elsewhere: async () => undefined,
+      facts: async () => undefined,
       here: async () => undefined,
       prepare: async () => undefined,
     },

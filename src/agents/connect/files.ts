@@ -7,7 +7,6 @@ import {
   mkdirSync,
   readFileSync,
   realpathSync,
-  renameSync,
   rmdirSync,
   statSync,
   truncateSync,
@@ -25,6 +24,7 @@ import {
   replaceSecret,
   restore,
   statePaths,
+  replaceFile,
   tryRemove,
 } from '../../common/files/index.ts'
 import { type Client, type ClientPlace, CLIENTS, type ClientScope, type ServerEntry } from '../clients/index.ts'
@@ -434,15 +434,14 @@ function replace(change: SettingsChange): string | undefined {
     const created = mkdirSync(dirname(file), { recursive: true })
     const real = resolveFile(file)
     const mode = statSync(real, { throwIfNoEntry: false })?.mode
-    const draft = `${real}.mcp-swarm`
     try {
-      writeFileSync(draft, text, { mode: mode ?? (text.startsWith('#!') ? 0o755 : 0o644), flush: true })
-      // The umask applies to new files only.
-      if (mode !== undefined) chmodSync(draft, mode & 0o777)
-      refuseChanged(change)
-      renameSync(draft, real)
+      replaceFile(real, (draft) => {
+        writeFileSync(draft, text, { mode: mode ?? (text.startsWith('#!') ? 0o755 : 0o644), flush: true })
+        // The umask applies to new files only.
+        if (mode !== undefined) chmodSync(draft, mode & 0o777)
+        refuseChanged(change)
+      })
     } catch (error) {
-      tryRemove(draft)
       // Containers often get the agent's settings as a mount of one file, which cannot be replaced.
       if (codeOf(error) !== 'EBUSY') throw error
       refuseChanged(change)

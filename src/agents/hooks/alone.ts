@@ -1,3 +1,4 @@
+import { basename } from 'node:path'
 import { answerFailure, answerGoal, type AnswerParts } from '../../answer/index.ts'
 import { hintForPrompt } from '../../answer/render/index.ts'
 import {
@@ -12,7 +13,7 @@ import { joinLines, shellIn, TEST_AGENT } from '../../common/index.ts'
 import { findProject, removeOwnSecrets } from '../../repository/index.ts'
 import { senderOf } from '../clients/index.ts'
 import { AFTER, answerWith, commandOf, endOf, failureSoFar, HookBody, type HookEvent, PROMPT } from './call.ts'
-import { goalQuestion } from './prompt.ts'
+import { goalQuestion, knownFiles } from './prompt.ts'
 import { taskIn } from './task.ts'
 import { questionOf, textsFor } from './texts.ts'
 
@@ -45,10 +46,14 @@ export async function hookWithoutNode(
   return events[0] && text !== '' ? answerWith(events[0], client, text) : undefined
 }
 
-async function textForPrompt({ cwd = process.cwd(), prompt = '' }: HookEvent, sources: HookSources) {
+async function textForPrompt(event: HookEvent, sources: HookSources) {
+  const { cwd = process.cwd(), prompt = '' } = event
   const goal = taskIn(prompt)
   if (goal === undefined || !sources.isFirst(goal)) return undefined
-  const hint = hintForPrompt((await answerGoal(await goalQuestion(goal, cwd), sources.partsFor(cwd))).answer, prompt)
+  const hint = hintForPrompt(
+    (await answerGoal(await goalQuestion(goal, cwd), sources.partsFor(cwd))).answer,
+    knownFiles(event, (path) => prompt.includes(basename(path))),
+  )
   return hint && sources.isFirst(hint.key) ? hint.text : undefined
 }
 

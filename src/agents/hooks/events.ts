@@ -56,6 +56,7 @@ export function createEventHandler(parts: HookParts): (call: HookCall) => Promis
     const { hook_event_name: name } = event
     if (name === 'SessionStart') return startSession(call)
     if (!preloaded.get(event.session_id)) startLate(call).catch(logError)
+    call.session.named(`${event.prompt ?? command ?? ''} ${String(event.tool_input?.['file_path'] ?? '')}`)
     if (PROMPT.test(name)) return prompts.handle(call)
     if (event['reads_background'] === true && isTrivial(command ?? '')) return afterReading(call)
     // Some agents run their hooks after every tool. Only commands fail.

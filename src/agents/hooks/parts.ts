@@ -13,7 +13,7 @@ export interface HookParts extends LocalParts {
   readonly recorder: Pick<Recorder, 'ended' | 'flaked' | 'starting'>
   readonly texts: Pick<SentTexts, 'isQuiet' | 'sent' | 'wasSent'>
   readonly comparison: Pick<Comparison, 'changed' | 'solved'>
-  readonly precedents: Pick<Precedents, 'elsewhere' | 'here' | 'prepare'>
+  readonly precedents: Pick<Precedents, 'elsewhere' | 'facts' | 'here' | 'prepare'>
   readonly ways: Pick<Ways, 'after' | 'before' | 'briefing'>
   readonly boundary: Pick<Boundary, 'failed'>
   readonly settings: readonly { readonly key: string; readonly value?: unknown }[]

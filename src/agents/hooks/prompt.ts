@@ -1,8 +1,10 @@
 import { answerGoal, type AnswerParts, onThisNode } from '../../answer/index.ts'
 import { hintForPrompt } from '../../answer/render/index.ts'
 import type { GuideAnswer, GuideInput } from '../../answer/schemas/index.ts'
+import { orUndefined } from '../../common/index.ts'
+import { readNewestLines } from '../../common/files/index.ts'
 import { findProject } from '../../repository/index.ts'
-import type { HookCall } from './call.ts'
+import type { HookCall, HookEvent } from './call.ts'
 import type { HookParts } from './parts.ts'
 import { taskIn } from './task.ts'
 
@@ -35,19 +37,28 @@ export async function goalQuestion(goal: string, folder: string): Promise<GuideI
   }
 }
 
+/** Returns a test for the files that a session has met. No hook reports those that its agent reads, so its record is searched. */
+export function knownFiles(event: HookEvent, hasNamed: (path: string) => boolean): (path: string) => boolean {
+  let record: string | undefined
+  const read = (): string => readNewestLines(String(event['transcript_path']), Infinity, () => true).join()
+  return (path) => hasNamed(path) || (record ??= orUndefined(read) ?? '').includes(path)
+}
+
 /** Returns the sources for a question that nobody has asked: they leave no trace of it, and read no other project. */
 function unasked(parts: HookParts): AnswerParts {
-  const { askAgain, precedents, settings } = parts
+  const { askAgain, precedents } = parts
   const { team, ...rest } = onThisNode(parts)
-  // The node sends a search for notes to its embedding endpoint.
-  const hasEndpoint = settings.some(({ key, value }) => key === 'embeddings.url' && value)
   // Most of the time for a goal goes to the built-in guides, which a prompt never gets.
   const guide = async (input: GuideInput): Promise<GuideAnswer> =>
     (await askAgain('list', { kind: 'guide', limit: 1 })).items.length > 0 ? askAgain('guide', input) : NO_GUIDE
   return {
     ...rest,
-    team: { ...team, guide, ...(hasEndpoint && { notes: async () => [] }) },
-    precedents: { here: (folder, goal) => precedents.here(folder, goal), elsewhere: async () => undefined },
+    team: { ...team, guide },
+    precedents: {
+      here: (folder, goal) => precedents.here(folder, goal),
+      elsewhere: async () => undefined,
+      facts: async () => undefined,
+    },
   }
 }
 
@@ -56,8 +67,9 @@ export function createPromptHandler(parts: HookParts): PromptHandler {
 
   const answer = async ({ event, say, session }: HookCall, goal: string, folder: string): Promise<void> => {
     let hasHint = false
+    const isKnown = knownFiles(event, (path) => session.hasNamed(path))
     const tell = (found: Partial<GuideAnswer>): void => {
-      const hint = hasHint ? undefined : hintForPrompt(found, event.prompt ?? '')
+      const hint = hasHint ? undefined : hintForPrompt(found, isKnown)
       hasHint ||= hint !== undefined
       if (hint && !session.hasSeen(hint.key))
         say({ text: hint.text, shows: [hint.key], isForPrompt: true, advice: [{ kind: hint.kind, id: hint.key }] })

@@ -60,6 +60,7 @@ export class HookSession {
   readonly #shown = new RecentMap<string, true>(REMEMBERED_MAX)
   /** The turn in which each command last passed. */
   readonly #passed = new RecentMap<string, number>(REMEMBERED_MAX)
+  readonly #files = new RecentMap<string, true>(10 * REMEMBERED_MAX)
   #owed: readonly Owed[] = []
   /** The turn of the last prompt, and the answers since. */
   #prompt = { turn: 0, answers: 0 }
@@ -69,10 +70,21 @@ export class HookSession {
     return this.#shown.get(key) === true || this.#owed.some(({ shows }) => shows?.includes(key))
   }
 
+  /** Notes the names of the files in a prompt, a command or the input of a tool. */
+  named(text: string): void {
+    for (const name of firstChars(text, 10_000).match(/(?<![\w.-])[\w.-]{1,80}\.\w{1,6}\b/g) ?? [])
+      this.#files.set(structuredClone(name), true)
+  }
+
+  hasNamed(path: string): boolean {
+    return this.#files.get(path.replace(/.*\//, '')) === true
+  }
+
   /** Forgets what the agent has lost in a compaction. */
   forget(): void {
     this.failures.clear()
     this.#shown.clear()
+    this.#files.clear()
   }
 
   owe({ text, ...rest }: HookText, turn: number): void {

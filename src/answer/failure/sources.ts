@@ -38,10 +38,12 @@ export const builtInFixes: FailureSource = {
 export const pageFixes: FailureSource = {
   name: 'the pages of a repository',
   async find({ problem, question, ranked, team }) {
-    const pages = await readPageFixes(question.folder)
-    if (pages.fixes.size === 0) return []
-    const isSame = await compareWithPages(await ranked, pages, team.item)
-    const answer = answerFromPages(await problem, question, { ...pages, isSame })
+    const pages = await readPageFixes(question.folder, question.agent === 'hook' || question.via === 'mcp')
+    const [isSame, read] = await Promise.all([compareWithPages(await ranked, pages, team.item), problem])
+    const whole = pages.fixes.size > 0 && answerFromPages(read, question, { ...pages, isSame })
+    const quoting = !(whole && whole.fixes.length > 0) && pages.quoting(read)
+    const answer = quoting ? answerFromPages(read, question, { ...quoting, isSame }) : whole
+    if (!answer) return []
     const isEdited = (id: Fix['id']): boolean => isSame.get(pages.fixes.get(id)?.of) === false
     const found = fixesIn(await addOrigins(answer, question, () => undefined), ({ id }) =>
       isEdited(id) ? 'edited-page' : 'page',

@@ -12,7 +12,7 @@ const BUILT_IN = ['built-in', 'similar-built-in']
 const PRECEDENCE: Precedence<string> = [
   { kinds: ['edited-page'], hides: ['team'] },
   { kinds: ['team'] },
-  { kinds: ['precedent', 'page'], hides: BUILT_IN },
+  { kinds: ['facts', 'precedent', 'page'], hides: BUILT_IN },
   { kinds: ['match'] },
   { kinds: ['likely-precedent'], hides: ['similar-built-in'] },
   { kinds: BUILT_IN },

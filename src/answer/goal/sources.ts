@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { findDotGit } from '../../repository/index.ts'
 import { findEditedPage, findPage } from '../../repository/pages/index.ts'
+import { isTask } from '../../resolve/concepts/index.ts'
 import { isForOtherStack, readGoal } from '../../resolve/guide/index.ts'
 import type { Finding, Source } from '../findings.ts'
 import type { AnswerParts } from '../parts.ts'
@@ -47,21 +48,23 @@ export const teamGuides: GoalSource = {
 export const builtInGuides: GoalSource = {
   name: 'the built-in guides',
   isNeeded: true,
-  async find({ question: { goal = '', stack = [] }, ranked }) {
+  async find({ question: { folder, goal = '', stack = [] }, ranked }) {
     const fields = await ranked
+    const isAboutCheckout = folder !== undefined && findDotGit(folder) !== undefined && !isTask(goal)
     const isForeign =
-      fields.guide?.band === 'similar' && isForOtherStack(fields.guide.title, readGoal({ goal, stack }))
+      fields.guide?.band === 'similar' &&
+      (isAboutCheckout || isForOtherStack(fields.guide.title, readGoal({ goal, stack })))
     return teamGuideIn(fields) || isForeign
       ? []
       : [{ kind: fields.guide?.band === 'similar' ? 'similar-built-in' : 'built-in', fields }]
   },
 }
 
-/** A page of the checkout, or else a note of the team. */
+/** A page of the checkout, or else a note of the team. Neither is sent unasked. */
 export const pages: GoalSource = {
   name: 'the pages of a repository',
   async find({ question, ranked, team }) {
-    if (wordsOf(question) === undefined) return []
+    if (wordsOf(question) === undefined || question.agent === 'hook') return []
     const answer = await ranked
     const own = teamGuideIn(answer)
     if (own?.band === 'known') {
@@ -80,17 +83,19 @@ function pageOfNote(fixes: readonly Fix[], { guide, others }: GuideAnswer): Guid
   return { id: note.id, title, passage, fits: note.band === 'known' }
 }
 
-/** How the asker's repository did it, or else another project of the team. */
+/** The facts that a question asks for; or how the asker's repository did a task, or else another project of the team. */
 export const precedents: GoalSource = {
   name: 'the history of a repository',
   async find({ precedents: known, question, ranked }) {
     const [{ folder }, goal] = [question, wordsOf(question)]
     if (folder === undefined || goal === undefined) return []
+    const facts = await known.facts(folder, goal)
+    if (facts) return [{ kind: 'facts', fields: { facts } }]
     const here = await known.here(folder, goal)
     const mayLookElsewhere = !here?.strong && teamGuideIn(await ranked)?.band !== 'known' && findDotGit(folder)
     const late = (): Promise<undefined> => sleep(ELSEWHERE_MS_MAX, undefined, { ref: false })
     const precedent = (mayLookElsewhere && (await Promise.race([known.elsewhere(folder, goal), late()]))) || here
-    if (!precedent) return []
+    if (!precedent || !(isTask(goal) || precedent.times > 1)) return []
     const kind = precedent.strong ? 'precedent' : isWorthShowing(precedent) ? 'likely-precedent' : 'weak-precedent'
     return [{ kind, fields: { precedent } }]
   },

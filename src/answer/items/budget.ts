@@ -172,6 +172,7 @@ const GUIDE_CUTS: readonly Cut[] = [
   ...Array.from({ length: 30 }, (): Cut => ['later steps', 'guide.steps', withoutLast]),
   ['page of the team', 'page', remove],
   ['precedent', 'precedent', remove],
+  ['facts', 'facts', remove],
   ['evidence', 'guide.evidence.text', () => null],
   ...[300, 160].map((max): Cut => ['words of steps', 'guide.steps.*.do', shorter(max)]),
   ['pitfalls', 'guide.steps.*.pitfalls', remove],

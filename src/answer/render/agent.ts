@@ -26,7 +26,7 @@ import {
   nextStep,
   notesFromPeers,
 } from './layout.ts'
-import { isWorthShowing, precedentHead, precedentRows } from './precedent.ts'
+import { factRows, isWorthShowing, precedentHead, precedentRows } from './precedent.ts'
 import {
   authorText,
   commandText,
@@ -177,8 +177,10 @@ const GUIDE_LABELS = { known: 'Known way', unconfirmed: 'Unconfirmed way', simil
 
 /** Renders the answer to a goal. */
 export function guideForAgent(answer: GuideAnswer): string {
-  const { behind, draft, guide, omitted, others, page, precedent, recalled, receipt, unindexed } = answer
-  const done = isWorthShowing(precedent) && precedentForAgent(precedent)
+  const { behind, draft, facts, guide, omitted, others, page, precedent, recalled, receipt, unindexed } = answer
+  const done = facts
+    ? frame('this repository', `${facts.title}:`, factRows(facts))
+    : isWorthShowing(precedent) && precedentForAgent(precedent)
   const pageText = page && pageForAgent(page)
   const late = answer.stalled
     ? STALLED
@@ -187,8 +189,7 @@ export function guideForAgent(answer: GuideAnswer): string {
       : `(${behind} changes from other nodes are still on their way: ask again in a moment.)`
   if (!guide)
     return joinLines(
-      !precedent?.strong &&
-        !page?.fits &&
+      !(facts || precedent?.strong || page?.fits) &&
         (page || done ? 'No guide for this.' : 'Nothing known about how to do this.'),
       done,
       pageText,

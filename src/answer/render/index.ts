@@ -18,6 +18,7 @@ export {
   answerForTerminal,
   copiesText,
   firstLine,
+  factsForTerminal,
   goalForTerminal,
   guideForTerminal,
   pageForTerminal,

@@ -1,4 +1,4 @@
-import { counted, DAY_MS, joinLines, plain } from '../../common/index.ts'
+import { counted, DAY_MS, firstChars, joinLines, plain } from '../../common/index.ts'
 import type { GuideAnswer } from '../schemas/index.ts'
 
 /* A precedent in the words that people and agents both get. */
@@ -24,7 +24,11 @@ function daysAgo(ms: number): string {
   return days === 0 ? 'today' : `${counted(Math.floor(days / length), unit)} ago`
 }
 
-export function precedentHead({ commits: [closest], project, strong, times }: Precedent, now?: number): string {
+export function precedentHead(
+  { commits: [closest], files, project, strong, times }: Precedent,
+  now?: number,
+): string {
+  if (files.some(({ last }) => last)) return 'Likely files, each with its last commit'
   if (!closest) return `No commit is like it; these files ${strong ? 'fit' : 'may fit'} its words`
   const when = now === undefined ? new Date(closest.at).toISOString().slice(0, 10) : daysAgo(now - closest.at)
   const commit = `${closest.id.slice(0, 7)} ${plain(closest.subject)} (${when})`
@@ -41,14 +45,20 @@ export function precedentRows(
   const rows = [
     ...files
       .filter(({ likely }) => likely)
-      .map(({ like, line, path, siblings, times }) =>
-        like === undefined
+      .map(({ last, like, line, path, siblings, times }) =>
+        last
           ? [
-              'change',
-              `${path}${line ? `:${line}` : ''}${siblings ? ` and ${siblings} beside it` : ''}`,
-              all > 1 && times > 0 ? `${times} of ${all} times` : '',
+              'look',
+              path,
+              `${last.id.slice(0, 7)} ${firstChars(last.subject, 60)}, ${new Date(last.at).toISOString().slice(0, 10)}`,
             ]
-          : ['new', path, `like ${like}`],
+          : like === undefined
+            ? [
+                'change',
+                `${path}${line ? `:${line}` : ''}${siblings ? ` and ${siblings} beside it` : ''}`,
+                all > 1 && times > 0 ? `${times} of ${all} times` : '',
+              ]
+            : ['new', path, `like ${like}`],
       ),
     ...checks.map(({ run, why }) => ['check', run, why]),
     ...(closest ? [['see', `git show ${closest.id.slice(0, 7)}`, project === undefined ? '' : 'in that clone']] : []),
@@ -62,3 +72,10 @@ export function precedentRows(
     ),
   )
 }
+
+export const factRows = ({ rows }: NonNullable<GuideAnswer['facts']>): string =>
+  plain(
+    joinLines(
+      ...rows.flatMap(({ body, note, what }) => [`  ${what}${note && `  (${note})`}`, body && `    ${body}`]),
+    ),
+  )

@@ -11,17 +11,17 @@ const TOKENS_MAX = 150
 const TITLE_TOKENS = 30
 
 interface Hint {
-  readonly kind: 'guide' | 'page' | 'precedent'
+  readonly kind: 'guide' | 'precedent'
   readonly text: string
-  /** Equal for texts about the same guide, commit or page. */
+  /** Equal for texts about the same guide or commit. */
   readonly key: string
 }
 
-type Found = { readonly [Key in 'guide' | 'page' | 'precedent']?: GuideAnswer[Key] | undefined }
+type Found = { readonly [Key in 'guide' | 'precedent']?: GuideAnswer[Key] | undefined }
 
-/** Renders the best of what the team has for a task; undefined unless it is sure to fit. */
-export const hintForPrompt = (found: Found, prompt: string): Hint | undefined =>
-  guideHint(found) ?? precedentHint(found, prompt) ?? pageHint(found)
+/** Renders the best of what the team has for a task; undefined unless it is sure to fit. `isKnown`: the session has met a file. */
+export const hintForPrompt = (found: Found, isKnown: (path: string) => boolean): Hint | undefined =>
+  guideHint(found) ?? precedentHint(found, isKnown)
 
 const titleOf = ({ title }: { readonly title: string }): string => clipped(oneLine(title), TITLE_TOKENS)
 
@@ -39,12 +39,11 @@ const HABIT = { timesMin: 3, shareMin: 2 / 3 }
 
 const NO_CODE = /\.(?:mdx?|rst|txt|json|ya?ml|toml|lock)$/
 
-/** Names the files that such work usually changes, unless the prompt does. Leaves out the last ones until the text fits. */
-function precedentHint({ precedent }: Found, prompt: string): Hint | undefined {
+/** Names the files that such work usually changes, unless the session knows them. Leaves out the last ones until the text fits. */
+function precedentHint({ precedent }: Found, isKnown: (path: string) => boolean): Hint | undefined {
   if (!precedent?.strong || precedent.times < HABIT.timesMin) return undefined
   const files = precedent.files.filter(
-    ({ likely, path, times }) =>
-      likely && times >= HABIT.shareMin * precedent.times && !prompt.includes(path.replace(/.*\//, '')),
+    ({ likely, path, times }) => likely && times >= HABIT.shareMin * precedent.times && !isKnown(path),
   )
   // The name of a new file is only a guess, and an agent finds settings and documents by their names.
   if (files.every(({ like, path }) => like !== undefined || NO_CODE.test(path))) return undefined
@@ -54,19 +53,4 @@ function precedentHint({ precedent }: Found, prompt: string): Hint | undefined {
     .find(fits)
   const key = `precedent ${precedent.commits[0]?.id ?? files[0]?.path}`
   return text === undefined || files.length === 0 ? undefined : { kind: 'precedent', key, text }
-}
-
-/** Quotes only the checkout, and a passage whole or not at all: a part of a command would do something else. */
-function pageHint({ page }: Found): Hint | undefined {
-  if (!page?.fits || page.suspicious?.length) return undefined
-  const { destructive = [], id, passage } = page
-  const textWith = (quote?: string): string =>
-    joinLines(
-      id
-        ? `mcp-swarm: the team has a page about this task. To read it, call resolve_error with ${id}.`
-        : 'mcp-swarm: this repository has a page about this task.',
-      framed(id ? 'the team' : "the repository's pages", joinLines(titleOf(page), quote)),
-    )
-  const isQuoted = !id && destructive.length === 0 && fits(textWith(passage))
-  return { kind: 'page', key: `page ${page.title}`, text: textWith(isQuoted ? passage : undefined) }
 }

@@ -12,7 +12,7 @@ import {
   type LayoutWording,
   nextStep,
 } from './layout.ts'
-import { isWorthShowing, precedentHead, precedentRows } from './precedent.ts'
+import { factRows, isWorthShowing, precedentHead, precedentRows } from './precedent.ts'
 import * as say from './words.ts'
 
 /* Text for people. It names commands of the command line, and text of other machines cannot control the terminal. */
@@ -117,6 +117,7 @@ function possibleText(fixes: readonly Fix[], isAlone: boolean, terminal: Termina
 export function guideForTerminal(
   {
     draft,
+    facts,
     guide,
     omitted,
     others,
@@ -129,9 +130,12 @@ export function guideForTerminal(
 ): string {
   const { paint } = terminal
   const pageText = page && pageForTerminal(page, terminal)
-  const done = isWorthShowing(precedent) && precedentForTerminal(precedent, terminal)
-  if (!guide && precedent?.strong) return joinParagraphs(done, pageText)
-  if (!guide && page?.fits) return joinParagraphs(pageText, done)
+  const done = facts
+    ? factsForTerminal(facts, terminal)
+    : isWorthShowing(precedent) && precedentForTerminal(precedent, terminal)
+  const isDone = facts ? facts.kind !== 'scripts' : precedent?.strong
+  if (!guide && isDone) return joinParagraphs(done, pageText)
+  if (!guide && (facts || page?.fits)) return joinParagraphs(pageText, done)
   if (!guide)
     return joinLines(
       `${paint('yellow', page || done ? 'no guide' : 'nothing known')} about how to: ${firstChars(plain(goal), 120)}`,
@@ -149,7 +153,7 @@ export function guideForTerminal(
     receipt !== null && `did it help? mcp-swarm outcome ${receipt} worked|failed`,
   ]
   const parts = [pageText, guideText(guide, terminal)]
-  const ordered = precedent?.strong ? [done, ...parts] : [...parts, done]
+  const ordered = isDone ? [done, ...parts] : [...parts, done]
   return joinParagraphs(...ordered, ...hints.map((hint) => hint && paint('dim', hint)))
 }
 
@@ -164,6 +168,9 @@ export function pageForTerminal(page: NonNullable<GuideAnswer['page']>, terminal
     id && indented(paint('dim', `the whole page: mcp-swarm knowledge get ${id}`)),
   )
 }
+
+export const factsForTerminal = (facts: NonNullable<GuideAnswer['facts']>, { paint }: Terminal): string =>
+  joinLines(paint('green', `${plain(facts.title)}:`), factRows(facts))
 
 export const precedentForTerminal = (
   precedent: NonNullable<GuideAnswer['precedent']>,

@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { type ItemId, type NodeId, VISIBILITIES } from '../../common/index.ts'
 import { answerFields, GuideBody, Origin, Risk, Solution as StoredSolution, Step } from '../../knowledge/index.ts'
 import { ITEM_STATES } from '../../knowledge/trust/index.ts'
-import { Precedent } from './precedent.ts'
+import { Precedent, RepositoryFacts } from './precedent.ts'
 import { Upgrade } from './upgrade.ts'
 
 /*
@@ -273,6 +273,7 @@ const FoundGuide = Fix.omit({
 export const GuideAnswer = z.object({
   match: foundBy,
   precedent: Precedent.optional(),
+  facts: RepositoryFacts.optional(),
   guide: FoundGuide.nullable(),
   others: list({ id: itemId, title: z.string(), confidence: z.number(), band, starter: Fix.shape.starter }),
   page: z

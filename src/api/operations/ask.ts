@@ -40,7 +40,7 @@ export const askOperations = [
     ...TEXT,
     answer: {
       verdict: Answer.shape.verdict,
-      order: z.array(z.enum(PARTS)).describe('The parts to show. `precedent` and `page` are in `guide`.'),
+      order: z.array(z.enum(PARTS)).describe('The parts to show. `facts`, `precedent` and `page` are in `guide`.'),
       resolve: Answer,
       guide: GuideAnswer.nullable(),
       memories: z.array(Memory.extend({ band: Fix.shape.band })),

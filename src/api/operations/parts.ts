@@ -117,7 +117,7 @@ export interface NodeParts extends Pick<LocalParts, 'clones' | 'readErrors'> {
   readonly recorder: Pick<Recorder, 'editing' | 'ended' | 'flaked' | 'obstacles' | 'settled' | 'starting'>
   readonly texts: SentTexts
   readonly capture: Pick<Capture, 'keep' | 'recent' | 'teach'>
-  readonly precedents: Pick<Precedents, 'elsewhere' | 'here' | 'prepare'>
+  readonly precedents: Pick<Precedents, 'elsewhere' | 'facts' | 'here' | 'prepare'>
   readonly ways: Pick<Ways, 'after' | 'before' | 'briefing'>
   readonly boundary: Pick<
     Boundary,

@@ -189,7 +189,7 @@ const guideTool = tool({
     description:
       'Call this before you build or set up something: returns steps that worked here, with checks and pitfalls, or "Nothing known".',
     inputSchema: json.object({
-      goal: json.text('What to build, in plain words'),
+      goal: json.text('What to build, or a how, who or why question about this repository'),
       stack: json.list(json.text(), 'Languages and frameworks of the project'),
       guide: json.text('Instead of goal: id of a guide (k_…), for one more step of it'),
       step: { type: 'integer', description: 'Only this step; 0 for all' },

@@ -1,5 +1,6 @@
 import {
   answerForTerminal,
+  factsForTerminal,
   goalForTerminal,
   guideForTerminal,
   MEMORY_BANDS,
@@ -32,6 +33,7 @@ export async function ask(words: readonly string[], flags: Flags<'ask'>): Promis
   const steps = order.includes('guide') && guide?.guide && fittedGuide(guide.guide, await fitGuide(guide.guide, node))
   const parts = {
     precedent: () => guide?.precedent && precedentForTerminal(guide.precedent, terminal()),
+    facts: () => guide?.facts && factsForTerminal(guide.facts, terminal()),
     page: () => guide?.page && pageForTerminal(guide.page, terminal()),
     fixes: () => answerForTerminal(resolve, terminal(), words.join(' ')),
     guide: () =>

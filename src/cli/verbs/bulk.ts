@@ -20,6 +20,7 @@ import {
   stateOf,
 } from '../client.ts'
 import type { Flags } from '../commands.ts'
+import { importEdits } from '../edited-pages.ts'
 import { exportPages } from '../exported-pages.ts'
 import { collectWritten, readBy } from '../handover.ts'
 import {
@@ -200,17 +201,17 @@ async function importPages(
   return code
 }
 
-/** Leaves out the pages that were exported from items of this swarm, which would become second items. */
+/** Leaves out the pages that were exported from items of this swarm. An edited one changes its item. */
 async function withoutOwnPages(files: readonly string[], flags: Common): Promise<readonly string[]> {
   const others: string[] = []
+  let unchanged = 0
   for (const file of files) {
     const { id } = readItemPage(readPage(file)) ?? {}
-    if (id === undefined || !(await findItem(id, flags))) others.push(file)
+    const item = id && (await findItem(id, flags))
+    if (!item) others.push(file)
+    else if (!(await importEdits(resolve(file), item, flags))) unchanged += 1
   }
-  if (others.length < files.length)
-    say(
-      `  left out ${counted(files.length - others.length, 'page')} of items that this node has; to change an item: mcp-swarm knowledge edit ID`,
-    )
+  if (unchanged > 0) say(`  left out ${counted(unchanged, 'page')} of items that this node has, without edits`)
   return others
 }
 

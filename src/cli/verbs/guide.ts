@@ -54,7 +54,7 @@ export async function guide(words: readonly string[], flags: Flags<'guide'>): Pr
   const steps = answer.guide?.steps.map((step, at) => ({ ...step, here: here[at] }))
   const json = { ...answer, guide: answer.guide && { ...answer.guide, steps } }
   show(flags, json, () => guideForTerminal(fitted, terminal(), goal), searchText(answer))
-  return answer.guide || answer.precedent?.strong || answer.page?.fits ? 0 : EXIT_NOTHING_KNOWN
+  return answer.guide || answer.facts || answer.precedent?.strong || answer.page?.fits ? 0 : EXIT_NOTHING_KNOWN
 }
 
 /** Saves the pattern of a precedent as a guide of this project. */

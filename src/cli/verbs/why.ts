@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { bareCommand } from '../../capture/index.ts'
 import { whyNotRepeat } from '../../capture/proofs/index.ts'
 import { ago, counted, shellWord } from '../../common/index.ts'
-import { Copy } from '../../repository/copy/index.ts'
+import { CheckoutCopy } from '../../repository/copy/index.ts'
 import { findProject, findRoot, readEditState, readHead } from '../../repository/index.ts'
 import { explain, proofOf, textOfAnswer, type Trial, type WhyAnswer } from '../../why/index.ts'
 import { answeringNode, call, environmentHeader, type LocalNode, projectHeader } from '../client.ts'
@@ -39,7 +39,7 @@ export async function why(given: readonly string[], flags: Flags<'why'>): Promis
     node && (await call(node, 'POST /v1/experiments/start', { ...sent, body: { command } }).catch(() => {}))
   const edits = await readEditState(root, Date.now())
 
-  using copy = new Copy(root)
+  using copy = new CheckoutCopy(root)
   beforeSignal(() => {
     endLaunched()
     copy[Symbol.dispose]()

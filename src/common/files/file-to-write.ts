@@ -1,7 +1,8 @@
-import { existsSync, lstatSync, realpathSync, statSync } from 'node:fs'
+import { existsSync, lstatSync, realpathSync, renameSync, statSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
-import { codeOf, firstChars, SwarmError } from '../index.ts'
-import { listAncestors, nodePaths, statePaths } from './paths.ts'
+import { codeOf, firstChars, orUndefined, SwarmError } from '../index.ts'
+import { tryRemove } from './basics.ts'
+import { listAncestors, makeTemporaryFolder, nodePaths, statePaths } from './paths.ts'
 import { fileReason } from './state-error.ts'
 
 /**
@@ -28,6 +29,23 @@ export const draftPath = (file: string): string =>
     dirname(file),
     `${firstChars(basename(file), DRAFT_CHARS_MAX).toWellFormed()}.${crypto.randomUUID().slice(0, 8)}.part`,
   )
+
+/**
+ * Writes a small file through a draft in the temporary folder, so that a killed process leaves nothing among the user's
+ * files. On another file system the draft is beside the file, where the next write replaces it.
+ */
+export function replaceFile(file: string, write: (draft: string) => void): void {
+  const beside = `${file}.mcp-swarm`
+  const apart = orUndefined(() => draftPath(join(makeTemporaryFolder(), basename(file))))
+  for (const draft of apart ? [apart, beside] : [beside])
+    try {
+      write(draft)
+      return renameSync(draft, file)
+    } catch (error) {
+      tryRemove(draft)
+      if (draft === beside) throw error
+    }
+}
 
 /** SQLite keeps a write-ahead log beside each database that a node has open. A backup has none. */
 function refuseOpenDatabase(file: string): string {

@@ -1,7 +1,7 @@
 export { listNames, makeDirectory, readRegularFile, readText, readTextIfThere, tryRemove } from './basics.ts'
 export { lockFile } from './edit-lock.ts'
 export { listStateDirsElsewhere, noteStateDir } from './elsewhere.ts'
-export { checkFileToWrite, draftPath, outputError } from './file-to-write.ts'
+export { checkFileToWrite, draftPath, outputError, replaceFile } from './file-to-write.ts'
 export {
   accepts,
   findOtherMachine,

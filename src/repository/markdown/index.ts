@@ -9,3 +9,5 @@ export {
   pageText,
   readItemPage,
 } from './item-page.ts'
+export { type Passage, passagesOfPage } from './quotes.ts'
+export { markdownOfRst } from './rst.ts'

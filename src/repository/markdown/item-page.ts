@@ -38,9 +38,27 @@ function fenced(language: string, code: string): string {
 const partOf = ({ heading }: Block): Part | undefined =>
   PARTS.find((part) => heading?.level === 2 && heading.text.toLowerCase() === part.toLowerCase())
 
-/** Lowers the headings of a text that would begin a part of the page. */
+/** Signs that would make HTML, an image or emphasis of a name; in a title, also those of links and other emphasis. */
+const SIGNS = String.raw`<|!(?=\[)|(?<![\p{L}\d\\])__(?=\w+__)|\\(?=[<!_*[\\])`
+const [IN_PROSE, IN_TITLE] = [SIGNS, String.raw`${SIGNS}|[*[]|(?<![\p{L}\d])_|_(?![\p{L}\d])`].map(
+  (signs) => new RegExp(String.raw`(\x60+).*?\1|${signs}`, 'gu'),
+) as [RegExp, RegExp]
+
+const escaped = (line: string, signs: RegExp): string =>
+  line.replaceAll(signs, (all, code) => (code ? all : all.replaceAll(/./g, String.raw`\$&`)))
+const unescaped = (line: string): string => line.replaceAll(/(`+).*?\1|\\([<!_*[\\])/g, (all, _, sign) => sign ?? all)
+
+const isOpenCode = ({ code, text }: Block): boolean => !code && /^\s*(?:```(?!.*`)|~~~)/.test(text)
+
+/** Keeps a text inside its part of the page: lowers a heading that would begin another, and closes an open code block. */
 const prose = (text = ''): string =>
-  textOf(blocksOf(text).map((block) => (partOf(block) ? { ...block, text: `### ${partOf(block)}` } : block))).trim()
+  blocksOf(text)
+    .map((block) => {
+      if (isOpenCode(block)) return `${block.text}\n${/[`~]+/.exec(block.text)?.[0]}`
+      return block.code ? block.text : partOf(block) ? `### ${partOf(block)}` : escaped(block.text, IN_PROSE)
+    })
+    .join('\n')
+    .trim()
 
 const oneLine = (text: string): string => text.replaceAll(/\s*\n\s*/g, ' ')
 const bullets = (texts: readonly string[] = []): string => texts.map((text) => `- ${oneLine(text)}`).join('\n')
@@ -83,13 +101,13 @@ export function bodyOfItem(item: ItemContent, evidence?: string | null): string 
       patch && fenced('diff', patch),
     ),
     Check: checkText(verify),
-    'Does not help': bullets(avoid?.map(({ tried, why }) => (why ? `${tried} (${why})` : tried))),
+    'Does not help': prose(bullets(avoid?.map(({ tried, why }) => (why ? `${tried} (${why})` : tried)))),
     Notes: solution && prose(text),
     Evidence: evidence,
   }
   const opening = paragraphs(guideText(item), qa?.question !== title && qa?.question, qa?.response, !solution && text)
   const sections = PARTS.map((part) => (parts[part] ? `## ${part}\n\n${parts[part]}` : undefined))
-  return `${paragraphs(`# ${oneLine(title)}`, prose(opening), ...sections)}\n`
+  return `${paragraphs(`# ${escaped(oneLine(title), IN_TITLE)}`, prose(opening), ...sections)}\n`
 }
 
 /** Returns the front matter of an item's page. It has no hash of the swarm, and no name of a machine. */
@@ -135,7 +153,7 @@ export function readItemPage(page: string) {
   const { body, front } = frontAndBodyOf(page)
   const { applies, commit, files, folder, id, kind, tags } = front
   if (typeof id !== 'string' || !isItemId(id)) return undefined
-  const all = blocksOf(body)
+  const all = blocksOf(body).map((block) => (block.code ? block : { ...block, text: unescaped(block.text) }))
   const top = all.find(({ heading }) => heading?.level === 1)
   let open: Part | 'opening' = 'opening'
   const said: Block[] = []

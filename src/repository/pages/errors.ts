@@ -1,12 +1,21 @@
 import { CHECKOUT_PROJECT, type PageFix } from '../../answer/items/index.ts'
 import type { Answer } from '../../answer/schemas/index.ts'
-import { type ItemId, itemId, RecentMap, shortHash } from '../../common/index.ts'
+import { firstChars, ITEM_LIMITS, type ItemId, itemId, lazily, RecentMap, shortHash } from '../../common/index.ts'
 import { Item, Origin } from '../../knowledge/index.ts'
 import { draftItem } from '../../knowledge/items/index.ts'
 import { openPreparedSearch, type PreparedSearch, prepareSearch } from '../../node/storage/index.ts'
-import { type SearchDocument, toDocument } from '../../resolve/index.ts'
-import { type ExportedPage, isPageOf, type ItemContent, itemsOfPage, readItemPage } from '../markdown/index.ts'
+import { type Problem, type SearchDocument, toDocument } from '../../resolve/index.ts'
+import {
+  type ExportedPage,
+  isPageOf,
+  type ItemContent,
+  itemsOfPage,
+  passagesOfPage,
+  readItemPage,
+} from '../markdown/index.ts'
 import { FOLDER_CHECK } from '../origin/index.ts'
+import { isLoadedByAgents } from './files.ts'
+import { findQuoting, lettersOf, type QuotingPage } from './quoted.ts'
 import { CHECKOUTS_MAX, type Page, PageReader } from './read.ts'
 
 /** Fixes of one checkout; they are indexed at once. */
@@ -14,16 +23,18 @@ const FIXES_MAX = 500
 
 type IndexedFix = PageFix & { readonly document: SearchDocument; readonly page: ExportedPage | undefined }
 
-function* fixesOf({ file, folder, name, text }: Page): Iterable<IndexedFix> {
-  const page = readItemPage(text)
+function* indexed(file: string, found: object, page?: ExportedPage): Iterable<IndexedFix> {
   const place = page && Origin.safeParse({ ...page.origin, project: CHECKOUT_PROJECT }).data
-  for (const found of itemsOfPage(name, text, folder)) {
-    if (!('error' in found)) continue
-    const input = { ...found, origin: place, source: 'import', imported: { restore: false } } as const
-    const { data: item } = Item.safeParse(draftItem(input, { node: 'checkout', at: 0 }).item)
-    const id = itemId(`k_${shortHash(JSON.stringify([file, found, place]), 16)}`)
-    if (item) yield { id, item, file, of: page?.id, page, document: toDocument(item, id, 1) }
-  }
+  const input = { ...found, origin: place, source: 'import', imported: { restore: false } } as const
+  const { data: item } = Item.safeParse(draftItem(input, { node: 'checkout', at: 0 }).item)
+  const id = itemId(`k_${shortHash(JSON.stringify([file, found, place]), 16)}`)
+  if (item) yield { id, item, file, of: page?.id, page, document: toDocument(item, id, 1) }
+}
+
+function* fixesOf({ file, folder, name, text }: Page): Iterable<IndexedFix | QuotingPage> {
+  const page = readItemPage(text)
+  for (const found of itemsOfPage(name, text, folder)) if ('error' in found) yield* indexed(file, found, page)
+  if (!page) yield { file, letters: lettersOf(text), passages: lazily(() => passagesOfPage(name, text, folder)) }
 }
 
 const reader = new PageReader(fixesOf)
@@ -41,11 +52,33 @@ function indexOf(fixes: ReadonlyMap<string, IndexedFix>): PreparedSearch {
 /** Returns an item of the node; undefined if it has none. */
 export type ItemOf = (id: ItemId) => Promise<ItemContent | undefined>
 
-/** Returns the fixes on the pages of the checkout around a folder, and their search. */
-export async function readPageFixes(folder: string | undefined) {
-  const fixes = new Map((await reader.read(folder)).slice(0, FIXES_MAX).map((one) => [one.id, one]))
-  const find: PreparedSearch['find'] = (query) => indexOf(fixes).find(query)
-  return { fixes, find, check: FOLDER_CHECK }
+/** Returns the fixes on the pages of the checkout around a folder, and their search. `isForAgent`: without its own pages. */
+export async function readPageFixes(folder: string | undefined, isForAgent: boolean) {
+  const parts = (await reader.read(folder)).filter(({ file }) => !isForAgent || !isLoadedByAgents(file))
+  const searchOf = (all: readonly IndexedFix[]) => {
+    const fixes = new Map(all.map((one) => [one.id, one]))
+    const find: PreparedSearch['find'] = (query) => indexOf(fixes).find(query)
+    return { fixes, find, check: FOLDER_CHECK }
+  }
+  /** Returns the passage that quotes the error of an output, as a fix for that very output. */
+  const quoting = (problem: Problem) => {
+    const {
+      file = '',
+      heading = '',
+      text = '',
+    } = findQuoting(
+      problem,
+      parts.filter((one) => 'passages' in one),
+    ) ?? {}
+    const fix = {
+      kind: 'fix',
+      title: firstChars(heading, ITEM_LIMITS.titleMax),
+      error: problem.detail.excerpt,
+      action: text,
+    }
+    return text === '' ? undefined : searchOf([...indexed(file, fix)])
+  }
+  return { ...searchOf(parts.filter((one) => 'item' in one).slice(0, FIXES_MAX)), quoting }
 }
 
 /** Returns the items of an answer that have a page, and whether it says the same. */

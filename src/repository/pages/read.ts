@@ -3,13 +3,17 @@ import { basename, dirname, parse } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { decodeConsole, orUndefined, RecentMap } from '../../common/index.ts'
 import { relativePath } from '../../common/files/index.ts'
+import { readProjectFile } from '../files.ts'
+import { markdownOfRst } from '../markdown/index.ts'
 import { findPages } from './files.ts'
 
 /** Largest page, and all pages of a checkout. The node waits while one is parsed. Bytes. */
-const PAGE_BYTES_MAX = 128 * 1024
+const PAGE_BYTES_MAX = 256 * 1024
 const CHECKOUT_BYTES_MAX = 4 * 1024 * 1024
 /** Checkouts whose pages stay in memory. */
 export const CHECKOUTS_MAX = 8
+
+const MDX_IMPORTS = /(?:^import .* from .*\n+)+/m
 
 /** Reads a page as an editor may have saved it, such as with a byte-order mark. */
 export const readPage = (path: string): string => decodeConsole(readFileSync(path))
@@ -38,7 +42,7 @@ export class PageReader<Part> {
   /** Returns the parts of the pages around the asker's folder. */
   async read(folder: string | undefined): Promise<readonly Part[]> {
     if (folder === undefined) return []
-    const { files, root } = findPages(folder)
+    const { files, root } = await findPages(folder)
     const before = this.#checkouts.get(root)
     const pages = new Map<string, Parsed<Part>>()
     let [bytes, last] = [0, Promise.resolve()]
@@ -63,7 +67,13 @@ export class PageReader<Part> {
   async #fill(parts: Part[], root: string, path: string): Promise<void> {
     await nextTurn()
     const names = { file: relativePath(root, path), name: parse(path).name, folder: basename(dirname(path)) }
-    for (const part of this.#parse({ ...names, text: readPage(path) })) {
+    const whole = readProjectFile(path)
+    const text = path.endsWith('.rst')
+      ? markdownOfRst(whole)
+      : path.endsWith('.mdx')
+        ? whole.replace(MDX_IMPORTS, '')
+        : whole
+    for (const part of this.#parse({ ...names, text })) {
       parts.push(part)
       await nextTurn()
     }

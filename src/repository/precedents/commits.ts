@@ -1,7 +1,6 @@
 import { randomUUID } from 'node:crypto'
-import { firstChars } from '../../common/index.ts'
+import { firstChars, type Terms, hashedTerms } from '../../common/index.ts'
 import { runGit } from '../git.ts'
-import { type Terms, termsOf } from './terms.ts'
 
 /* Reads commits and files from Git. Nothing is downloaded: a shallow or partial clone gives what it has. */
 
@@ -62,7 +61,7 @@ function commitIn(entry: string): IndexedCommit {
     id,
     at: Number(seconds) * 1_000,
     subject: firstChars(subject, SUBJECT_CHARS),
-    terms: termsOf(`${subject} ${subject} ${words}`),
+    terms: hashedTerms(`${subject} ${subject} ${words}`),
     changes: isMass ? all.filter(({ from }) => from !== undefined) : all,
     isMass,
     reverts: /This reverts commit ([\da-f]{7,})/.exec(body)?.[1],

@@ -1,7 +1,15 @@
 import { basename, dirname } from 'node:path/posix'
-import { placesOfLargest, rememberingWeakly } from '../../common/index.ts'
+import {
+  placesOfLargest,
+  rememberingWeakly,
+  hashesOf,
+  hashOfTerm,
+  codeName,
+  codeNamesIn,
+  scoreTexts,
+  stemmedWords,
+} from '../../common/index.ts'
 import type { Past, View } from './history.ts'
-import { hashOf, nameOf, namesIn, score, wordsIn } from './terms.ts'
 
 /* Measures what speaks for each file as a part of a goal. `rank.ts` weighs the measures. */
 
@@ -22,6 +30,7 @@ export interface Similar {
 
 export interface Measured {
   readonly candidates: readonly CandidateFile[]
+  readonly candidateAt: (at: number) => CandidateFile
   /** The commits whose message is most like the goal, the best first. */
   readonly similar: readonly Similar[]
   /** The shares of the goal's words that no message has, and that no file has either. */
@@ -30,7 +39,7 @@ export interface Measured {
   readonly words: number
 }
 
-const WORDS_MAX = 24
+const WORDS_MAX = 60
 /** Similar commits that vote for their files. */
 const NEIGHBOURS = 30
 /** The files that each kind of evidence proposes. */
@@ -39,7 +48,7 @@ const PROPOSED = 40
 const SMOOTHING = 3
 
 export const TEST = /(?:^|\/)(?:tests?|spec|__tests__|e2e|testdata)\/|[._-](?:test|spec)[.-]|(?:^|\/)test_/
-const DOCUMENT = /\.(?:mdx?|rst|adoc|txt)$/i
+export const DOCUMENT = /\.(?:mdx?|rst|adoc|txt)$/i
 const DATA = /\.(?:json|ya?ml|toml|xml|snap|svg|png)$/i
 const ADDS = /^(?:\W*feat|(?:\S+: )?(?:add|implement|support|introduce)\b)/i
 
@@ -64,17 +73,29 @@ function add(values: Float64Array, past: Past, amount: number): void {
   for (const at of past.files) values[at] = (values[at] ?? 0) + amount
 }
 
+/** Returns the first sentence of a task, which names it. */
+export const titleOf = (goal: string): string => goal.split(/(?<=\w\w[.?!]) |\n/, 1).join()
+
 export function measure(view: View, goal: string): Measured {
   const { files, history } = view
   const { built, busy, contents, messages, places } = tablesOf(view)
-  const words = wordsIn(goal).slice(0, WORDS_MAX)
-  const hashes = [...new Set(words.map(({ stem }) => hashOf(stem)))]
+  const words = stemmedWords(goal).slice(0, WORDS_MAX)
+  const hashes = [...new Set(words.map(({ stem }) => hashOfTerm(stem)))]
   // "build app" may be `buildApp` in the code.
-  const pairs = words.slice(1).map(({ word }, at) => nameOf(words[at]?.word ?? '', word))
-  const names = [...new Set([...namesIn(goal).slice(0, WORDS_MAX), ...pairs].map(hashOf))]
-  const content = score(hashes, contents)
-  const said = score(hashes, messages)
-  const saidNames = score(names, messages).scores
+  const pairs = words.slice(1).map(({ word }, at) => codeName(words[at]?.word ?? '', word))
+  const names = [...new Set([...codeNamesIn(goal).slice(0, WORDS_MAX), ...pairs].map(hashOfTerm))]
+  const content = scoreTexts(hashes, contents)
+  const said = scoreTexts(hashes, messages)
+  // People write much around a task. Its subject has words that the code repeats, and that commits or paths name.
+  const placed = scoreTexts(hashes, places).places
+  const titled = new Set(hashesOf(titleOf(goal)))
+  const topical = hashes.map(
+    (hash, at) =>
+      (titled.has(hash) ? 1 : 0.5) *
+      Math.log(1 + (content.repeats[at] ?? 0)) *
+      (0.3 + Number(Boolean(said.places[at]?.length)) + Number(Boolean(placed[at]?.length))),
+  )
+  const saidNames = scoreTexts(names, messages).scores
   const relevance = said.scores.map((one, at) => one + (saidNames[at] ?? 0) / 2)
   const similar = placesOfLargest(relevance, NEIGHBOURS).map((at) => ({
     past: history[at] as Past,
@@ -95,23 +116,25 @@ export function measure(view: View, goal: string): Measured {
   }
   const evidence = {
     content: content.scores,
-    names: score(names, contents).scores,
-    place: score([...hashes, ...names], places).scores,
+    topical: scoreTexts(hashes, contents, topical).scores,
+    names: scoreTexts(names, contents).scores,
+    place: scoreTexts([...hashes, ...names], places).scores,
     votes,
     lateVotes,
     byWords,
     built,
+    busy,
   }
   const tops = Object.entries(evidence).map(([name, values]) => ({ name, values, max: maxOf(values) || 1 }))
   const newest = history.slice(0, SMOOTHING).flatMap((past) => past.files)
   const proposed = new Set([...tops.flatMap(({ values }) => placesOfLargest(values, PROPOSED)), ...newest])
   const asked = new Set([...hashes, ...names])
-  const candidates = [...proposed].map((at) => {
+  const candidateAt = (at: number): CandidateFile => {
     const { commits, content: terms, name, path } = files[at] as View['files'][number]
     const measures: Measures = {
       covered: content.shares[at] ?? 0,
       named: name.filter((entry) => asked.has(entry >>> 8)).length / (name.length || 1),
-      busy: Math.log(0.05 + (busy[at] ?? 0)),
+      changes: Math.log(0.05 + (busy[at] ?? 0)),
       often: Math.log(0.3 + (built[at] ?? 0)),
       age: Math.log(2 + (commits[0] ?? history.length)),
       size: Math.log(10 + terms.length),
@@ -123,11 +146,12 @@ export function measure(view: View, goal: string): Measured {
     }
     for (const { max, name: kind, values } of tops) measures[kind] = (values[at] ?? 0) / max
     return { at, measures }
-  })
+  }
   const shareOf = (isMeant: (at: number) => boolean): number =>
     hashes.filter((_, at) => isMeant(at)).length / (hashes.length || 1)
   return {
-    candidates,
+    candidates: [...proposed].map(candidateAt),
+    candidateAt,
     similar,
     unsaid: shareOf((at) => !said.places[at]?.length),
     unknown: shareOf((at) => !said.places[at]?.length && !content.places[at]?.length),
@@ -139,12 +163,12 @@ export function measure(view: View, goal: string): Measured {
 const stemOf = (path: string): string => basename(path).replace(/^test_|[._-](?:test|spec)\b.*|\..*/g, '')
 
 /**
- * Adds to each candidate how it relates to the likeliest files.
+ * Adds the files that change with the likeliest ones, and to each candidate how it relates to those.
  * `seeds`: their places in `View.files`, with their probabilities.
  */
 export function withCompanions(
   { files, history }: View,
-  candidates: readonly CandidateFile[],
+  { candidateAt, candidates }: Pick<Measured, 'candidateAt' | 'candidates'>,
   seeds: readonly (readonly [at: number, probability: number])[],
 ): readonly CandidateFile[] {
   const together = new Float64Array(files.length)
@@ -161,11 +185,13 @@ export function withCompanions(
         sum + (seed !== at && keyOf(files[seed]?.path ?? '') === keyOf(files[at]?.path ?? '') ? probability : 0),
       0,
     )
-  return candidates.map(({ at, measures }) => ({
+  const further = placesOfLargest(together, PROPOSED).filter((at) => !candidates.some((one) => one.at === at))
+  return [...candidates, ...further.map(candidateAt)].map(({ at, measures }) => ({
     at,
     measures: {
       ...measures,
       together: Math.log(0.005 + (together[at] ?? 0)),
+      along: together[at] ?? 0,
       sameFolder: Math.sqrt(related(at, dirname)),
       sameName: Math.sqrt(
         related(at, (path) => `${dirname(path).replace(/\/?(?:__tests__|tests?)$/, '')}/${stemOf(path)}`),

@@ -2,7 +2,7 @@ import { basename } from 'node:path/posix'
 import { setImmediate } from 'node:timers/promises'
 import { runGit } from '../git.ts'
 import { findReadable, type IndexedCommit, readCommits, readTexts, readTree } from './commits.ts'
-import { type Terms, termsOf } from './terms.ts'
+import { type Terms, hashedTerms } from '../../common/index.ts'
 
 /* The commits and files of one repository, and what of them a given commit can see. */
 
@@ -67,8 +67,8 @@ export async function readView(root: string, head: string, stored: StoredIndex, 
   const files: File[] = []
   for await (const [path, id] of inTurns(tree)) {
     const { name, place } = known.get(path) ?? {
-      place: termsOf(path),
-      name: termsOf(basename(path).replace(/(?<=.)\..*/, '')),
+      place: hashedTerms(path),
+      name: hashedTerms(basename(path).replace(/(?<=.)\..*/, '')),
     }
     files.push({ path, name, place, content: stored.contents.get(id) ?? EMPTY, commits: [] })
   }
@@ -102,7 +102,7 @@ async function extend(
     }),
     inBatches(contents, async (some) => {
       for await (const [id, text] of inTurns(await readTexts(root, some)))
-        stored.contents.set(structuredClone({ id }).id, termsOf(text))
+        stored.contents.set(structuredClone({ id }).id, hashedTerms(text))
     }),
   ])
   for (const id of unread) stored.contents.getOrInsert(id, EMPTY)

@@ -1,2 +1,1 @@
 export { Precedents } from './precedents.ts'
-export { namesIn, wordsIn } from './terms.ts'

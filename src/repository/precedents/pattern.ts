@@ -1,15 +1,16 @@
 import { basename, dirname } from 'node:path/posix'
+import { isComplaint } from '../../resolve/concepts/index.ts'
 import type { Similar } from './features.ts'
 import type { Past, View } from './history.ts'
 import type { Ranking } from './rank.ts'
-import { wordsIn } from './terms.ts'
+import { DAY_MS, stemmedWords } from '../../common/index.ts'
 
 /* Finds the earlier commits that did the same kind of work as a goal, and the new files that it needs by analogy. */
 
 export interface Pattern {
   /** The closest first. */
   readonly commits: readonly Past[]
-  /** Their subjects all say what the goal says, apart from the name of the thing that is built. */
+  /** They changed the same places, and say what the goal says apart from a name. Otherwise there is one commit. */
   readonly isRepeated: boolean
   /** The goal without that name. */
   readonly kind?: string | undefined
@@ -21,29 +22,32 @@ const CLOSEST_AMONG = 8
 const FIRST_FILES = 5
 /** Share of the closest commit's score, and of its files, that a commit of the same kind has. */
 const [LIKE_WORDS, LIKE_FILES] = [0.5, 0.5]
-/** A commit that is 500 commits older fits a tenth less. */
-const RECENCY = 0.15
+/** A commit that is this much older fits half as well. Milliseconds. */
+const HALF_LIFE_MS = 730 * DAY_MS
+/** Without a new file, a pattern needs this many commits, and places that most of them change. */
+const HABIT_MIN = 3
 /** Words of the name of what is built. */
 const NAME_WORDS_MAX = 3
 const ADDED_MAX = 3
 const REPEATED_MIN = 2
-/** Goals about what exists, which need no new file. */
-const CHANGES = /^\W*(?:fix|remove|delete|rename|refactor|update|upgrade|improve|change)\b/i
+/** Work on what exists, which is no kind of its own. */
+const CHANGES = /^\W*(?:fix|remove|delete|rename|refactor|update|upgrade|improve|change|bump)/i
+const isRepair = (text: string): boolean => CHANGES.test(text) || isComplaint(text)
 /** Stems that any goal may have. */
 const GENERAL: ReadonlySet<string> = new Set(
-  wordsIn(
-    'add added new create make build implement support introduce allow use feat feature option another other others repo need want',
+  stemmedWords(
+    'add added new create make build implement support introduce allow use feat feature option another other others repo need want let help',
   ).map(({ stem }) => stem),
 )
 
-const stemsOf = (text: string): ReadonlySet<string> => new Set(wordsIn(text).map(({ stem }) => stem))
+const stemsOf = (text: string): ReadonlySet<string> => new Set(stemmedWords(text).map(({ stem }) => stem))
 
 export function patternOf(view: View, goal: string, { files, similar }: Ranking): Pattern {
   const first = files.slice(0, FIRST_FILES)
-  const asked = wordsIn(goal).filter(({ stem }) => !GENERAL.has(stem))
+  const asked = stemmedWords(goal).filter(({ stem }) => !GENERAL.has(stem))
   const fit = ({ past, score }: Similar): number =>
     score *
-    past.weight ** RECENCY *
+    0.5 ** (((view.history[0]?.commit.at ?? 0) - past.commit.at) / HALF_LIFE_MS) *
     first.reduce((sum, { at, probability }) => sum + (past.files.includes(at) ? probability : 0), 0)
   const isAbout = ({ past }: Similar): boolean => asked.some(({ stem }) => stemsOf(past.commit.subject).has(stem))
   const related = similar.filter(isAbout)
@@ -60,26 +64,26 @@ export function patternOf(view: View, goal: string, { files, similar }: Ranking)
       other.intersection(own).size >= LIKE_FILES * Math.max(own.size, other.size)
     )
   }
-  const commits = [closest, ...related.filter((one) => one !== closest && isLike(one))].map(({ past }) => past)
-  const subjects = commits.map(({ commit }) => stemsOf(commit.subject))
-  const shared = asked.filter(({ stem }) => 2 * subjects.filter((one) => one.has(stem)).length > subjects.length)
+  const alike = [closest, ...related.filter((one) => one !== closest && isLike(one))].map(({ past }) => past)
+  const says = ({ commit }: Past, stem: string): boolean => stemsOf(commit.subject).has(stem)
+  const shared = asked.filter(({ stem }) => 2 * alike.filter((one) => says(one, stem)).length > alike.length)
   const name = asked.filter((one) => !shared.includes(one)).map(({ word }) => word.toLowerCase())
-  const isAnalogous = shared.length > 0 && name.length <= NAME_WORDS_MAX
-  const added =
-    isAnalogous && name.length > 0 && !CHANGES.test(goal) ? addedFor(view, commits, name, stemsOf(goal)) : []
-  const start = name.length > 0 && isAnalogous ? goal.toLowerCase().indexOf(name[0] ?? '') : -1
+  const isAnalogous = shared.length > 0 && name.length <= NAME_WORDS_MAX && !isRepair(goal)
+  const same = alike.filter((one) => shared.some(({ stem }) => says(one, stem)) && !isRepair(one.commit.subject))
+  const added = isAnalogous && name.length > 0 ? addedFor(view, same, name, stemsOf(goal)) : []
+  const usual = [...own].filter(
+    (place) => 3 * same.filter((one) => placesOf(view, one).has(place)).length >= 2 * same.length,
+  )
+  const isRepeated =
+    isAnalogous && (added.length > 0 || (name.length > 0 && Math.min(same.length, usual.length) >= HABIT_MIN))
+  if (!isRepeated) return { commits: [closest.past], isRepeated, added: [] }
+  const start = name.length > 0 ? goal.toLowerCase().indexOf(name[0] ?? '') : -1
   // Only a name at the end of a goal can be left out.
-  const isAtEnd = start > 0 && wordsIn(goal.slice(start)).length === name.length
+  const isAtEnd = start > 0 && stemmedWords(goal.slice(start)).length === name.length
   const kind = isAtEnd ? goal.slice(0, start).replace(/(?:\s+(?:for|to|of|in|on|the|an?))*\s*$/i, '') : undefined
   // The commit to look at is the one that added the example.
   const isExample = (past: Past): number => Number(addedBy(view, past).includes(added[0]?.like ?? ''))
-  const ordered = commits.toSorted((a, b) => isExample(b) - isExample(a))
-  return {
-    commits: ordered,
-    added,
-    kind,
-    isRepeated: isAnalogous && commits.length >= REPEATED_MIN && added.length > 0,
-  }
+  return { commits: same.toSorted((a, b) => isExample(b) - isExample(a)), added, kind, isRepeated }
 }
 
 const addedBy = ({ renamed: moved }: View, { commit }: Past): readonly string[] =>
@@ -119,14 +123,14 @@ function addedFor(
       like,
       times: all.filter((some) => some.some((one) => one.kind === kind)).length,
     }))
-    .filter(({ path }) => !existing.has(path))
+    .filter(({ path, times }) => !existing.has(path) && times >= REPEATED_MIN)
     .slice(0, ADDED_MAX)
 }
 
 /** Replaces the run of old words in a file's name, and in its folder, by a new name. Undefined if there is none. */
 function renamed(path: string, old: ReadonlySet<string>, name: readonly string[]): string | undefined {
   const inPart = (part: string): string => {
-    const all = wordsIn(part.replace(/(?<=.)\..*/, ''))
+    const all = stemmedWords(part.replace(/(?<=.)\..*/, ''))
     // `body-limit` and "rate limit" have a word in common.
     const found = all.some(({ stem }) => old.has(stem))
       ? all.filter(({ stem, word }) => old.has(stem) || name.includes(word.toLowerCase()))

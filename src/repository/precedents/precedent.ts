@@ -3,8 +3,10 @@ import { dirname, extname } from 'node:path/posix'
 import type { GuideAnswer } from '../../answer/schemas/index.ts'
 import { firstChars, oneLine } from '../../common/index.ts'
 import { inbound } from '../../privacy/safety/index.ts'
+import { isComplaint } from '../../resolve/concepts/index.ts'
 import { readProjectFile } from '../files.ts'
 import { tryGit } from '../git.ts'
+import { DOCUMENT, titleOf } from './features.ts'
 import type { Past, View } from './history.ts'
 import { patternOf } from './pattern.ts'
 import { rank } from './rank.ts'
@@ -16,11 +18,13 @@ export type Precedent = NonNullable<GuideAnswer['precedent']>
 /** The least confidence of a strong precedent; `npm run train:precedents` prints what others would give. */
 const STRONG_MIN = 0.65
 /** Below this confidence no file is worth showing. */
-const SHOWN_MIN = { alone: 0.3, withCommits: 0.1 } as const
+const SHOWN_MIN = 0.1
+/** Share of a goal's words that the message of a commit needs, to be named without a strong precedent. */
+const CLOSE_MIN = 0.5
 const FILES_MAX = 10
 const COMMITS_MAX = 3
 /** Files that are shown, and the share of the first one's probability that each needs. */
-const LIKELY = { max: 5, share: 0.15 } as const
+const LIKELY = { max: 5, share: 0.05 } as const
 /** More files of one kind in a folder are shown as one. */
 const SIBLINGS_MAX = 3
 const SUBJECT_CHARS = 100
@@ -32,7 +36,7 @@ export function precedentIn(view: View, goal: string): Precedent | undefined {
   if (ranking.files.length === 0) return undefined
   const { added, commits, isRepeated, kind } = patternOf(view, goal, ranking)
   const strong = isRepeated || ranking.confidence >= STRONG_MIN
-  const isShown = strong || ranking.confidence >= (commits.length > 1 ? SHOWN_MIN.withCommits : SHOWN_MIN.alone)
+  const isShown = strong || ranking.confidence >= SHOWN_MIN
   // The files that those commits added are examples, and need no change.
   const examples = new Set(
     added.length === 0
@@ -41,17 +45,24 @@ export function precedentIn(view: View, goal: string): Precedent | undefined {
           commit.changes.flatMap(({ path, status }) => (status === 'added' ? (view.renamed.get(path) ?? path) : [])),
         ),
   )
-  const changed = ranking.files
+  const ranked = ranking.files
     .map(({ at, probability }) => ({
       path: view.files[at]?.path ?? '',
+      last: view.history[view.files[at]?.commits[0] ?? -1],
       probability,
       times: commits.filter(({ files }) => files.includes(at)).length,
     }))
     .filter(({ path }) => !examples.has(path))
+  // A manual has every word of a task, and changes after the code.
+  const first = ranked.filter(({ path }) => /\bdoc|readme/i.test(goal) || !DOCUMENT.test(path)).slice(0, LIKELY.max)
+  const changed = isRepeated ? ranked : [...new Set([...first, ...ranked])]
+  const isClose = strong || Number(ranking.similar.find(({ past }) => past === commits[0])?.share) >= CLOSE_MIN
   const least = LIKELY.share * (changed[0]?.probability ?? 0)
-  const all = changed.map(({ path, probability, times }, at) => ({
+  const isBug = /^\W*(?:fix|bug)/i.test(goal) || isComplaint(titleOf(goal))
+  const all = changed.map(({ last, path, probability, times }, at) => ({
     path,
     times,
+    ...(isBug && last && { last: summaryOf(last) }),
     likely: isShown && (isRepeated ? 2 * times >= commits.length : at < LIKELY.max && probability >= least),
   }))
   const files = isRepeated ? withSiblingsLast(all) : all
@@ -59,7 +70,7 @@ export function precedentIn(view: View, goal: string): Precedent | undefined {
     strong,
     times: commits.length,
     pattern: kind,
-    commits: commits.slice(0, COMMITS_MAX).map(summaryOf),
+    commits: isBug || !isClose ? [] : commits.slice(0, COMMITS_MAX).map(summaryOf),
     files: [...(isShown ? added : []).map((one) => ({ ...one, likely: true })), ...files].slice(0, FILES_MAX),
     checks: [],
   }

@@ -3,10 +3,12 @@ import { join } from 'node:path'
 import { deserialize, serialize } from 'node:v8'
 import { DAY_MS, RecentMap, shortHash } from '../../common/index.ts'
 import { draftPath } from '../../common/files/index.ts'
-import { findMainFolder, findRoot } from '../index.ts'
+import { choreOf, questionKindOf, subjectOf } from '../../resolve/concepts/index.ts'
+import { findDotGit, findMainFolder, findRoot } from '../index.ts'
 import { runGit } from '../git.ts'
 import { readHead } from '../history.ts'
-import { checksAmong, type PassedCommand } from './checks.ts'
+import { checksAmong, commandsFor, type PassedCommand } from './checks.ts'
+import { findPeople, findReasons, type Found } from './facts.ts'
 import { readView, type StoredIndex, type View } from './history.ts'
 import { addLines, type Precedent, precedentIn } from './precedent.ts'
 
@@ -20,7 +22,7 @@ const UNSAVED_MAX = 300
 /** Time after which the index of a repository that is not used is deleted. Milliseconds. */
 const UNUSED_MS = 90 * DAY_MS
 /** Changes with the form of the index, or with the words of a text. */
-const VERSION = 1
+const VERSION = 2
 
 interface Parts {
   /** Holds the indexes. They can be deleted at any time. */
@@ -60,6 +62,16 @@ export class Precedents {
     ])
     const passed = this.#parts.passedIn?.(findMainFolder(root)) ?? []
     return { ...precedent, checks: checksAmong(passed, parents.match(/\w+/g) ?? []) }
+  }
+
+  /** Answers a question for a command, a person or a reason; undefined for any other text. */
+  async facts(folder: string, question: string): Promise<Found | undefined> {
+    const [root, kind, chore] = [findRoot(folder), questionKindOf(question), choreOf(question)]
+    if (!findDotGit(folder)) return undefined
+    if (kind === 'how')
+      return chore && commandsFor(root, question, chore, this.#parts.passedIn?.(findMainFolder(root)) ?? [])
+    const view = kind && (await this.prepare(root))
+    return view && (kind === 'who' ? findPeople : findReasons)(root, view, question, subjectOf(question))
   }
 
   /** Returns a strong precedent of another team project on this machine. */

@@ -46,7 +46,7 @@ export function ranked<One extends CandidateFile>(
 /** Returns the measures of a whole ranking. */
 export function measuresOf(
   files: readonly RankedFile[],
-  { similar, unknown, unsaid, words }: Omit<Measured, 'candidates'>,
+  { similar, unknown, unsaid, words }: Omit<Measured, 'candidateAt' | 'candidates'>,
 ): Measures {
   const first = files.slice(0, FIRST)
   const closest = similar.slice(0, FIRST)
@@ -78,7 +78,7 @@ export const chanceOf = (measures: Measures, weights: Readonly<Measures>): numbe
   1 / (1 + Math.exp(-weighed(measures, weights)))
 
 export function rank(view: View, goal: string): Ranking {
-  const { candidates, ...measured } = measure(view, goal)
-  const files = ranked(withCompanions(view, candidates, seedsOf(candidates)), WEIGHTS.together)
+  const measured = measure(view, goal)
+  const files = ranked(withCompanions(view, measured, seedsOf(measured.candidates)), WEIGHTS.together)
   return { files, similar: measured.similar, confidence: chanceOf(measuresOf(files, measured), WEIGHTS.strong) }
 }

@@ -1,16 +1,9 @@
+import { FUNCTION_WORDS } from '../../common/index.ts'
 import { ABBREVIATIONS, SAME } from './synonyms.ts'
 import { ALIASES, RIVALS, VERSIONED } from './technologies.ts'
-import {
-  ACTIONS,
-  AGAINST,
-  COMMON,
-  COMPLAINTS,
-  GOAL_VERBS,
-  LAST_SYMPTOMS,
-  STOP_WORDS,
-  SYMPTOMS,
-} from './word-lists.ts'
+import { ACTIONS, AGAINST, COMMON, COMPLAINTS, FILLERS, GOAL_VERBS, LAST_SYMPTOMS, SYMPTOMS } from './word-lists.ts'
 
+export { type Chore, choreOf, isTask, questionKindOf, subjectOf } from './questions.ts'
 export { SPELLINGS } from './technologies.ts'
 
 const linesOf = (table: string): readonly string[] => table.trim().split('\n')
@@ -18,7 +11,7 @@ const wordSet = (words: string): ReadonlySet<string> => new Set(words.trim().spl
 /** Returns a regular expression for any pattern of a comma-separated list. */
 const anyOf = (patterns: string): string => `(?:${patterns.trim().split(/,\s/).join('|')})`
 
-export const stop = wordSet(STOP_WORDS)
+export const stop = FUNCTION_WORDS.union(wordSet(FILLERS))
 export const actionWords = wordSet(ACTIONS)
 export const common = wordSet(COMMON)
 export const against = wordSet(AGAINST)

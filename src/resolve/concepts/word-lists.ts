@@ -1,12 +1,10 @@
-/** Stop words: common English words that are ignored in a goal. */
-export const STOP_WORDS = `
-a an and are as at be been being but by can could do does doing done for from has have having how i if in into is it
-its let like me my need of off on once one only onto or our out over per please should show so some somebody someone
-something such than that the their them then there these they thing this those to too up use used user using via
-want wants was we when where which while who will with within without would you your yourself people everybody
-everyone each every any all no not new own same just also now whenever way possible may many between behind beside
-before after first last later often soon doesn don isn aren won didn couldn ll ve re get gets getting have help make
-makes made making write put turn set setup give own whether instead what here
+/** Words that say nothing about a goal, although they may in code or in an error. */
+export const FILLERS = `
+done let need off once one only onto out over per show some somebody someone something thing too up use used user
+using via want wants within without yourself people everybody everyone each every any all no not new own same also
+now whenever way possible may many between behind beside before after first last later often soon doesn don isn aren
+won didn couldn ll ve re get gets getting help make makes made making write put turn set setup give whether instead
+here
 `
 
 /** Verbs, which say little about a goal. */

@@ -50,25 +50,19 @@ test('a long precedent loses its last files, and a weak one is not shown', () =>
     times: 3,
     likely: true,
   }))
-  const text = hintForPrompt({ precedent: { ...PRECEDENT, files } }, '')?.text ?? ''
+  const text = hintForPrompt({ precedent: { ...PRECEDENT, files } }, () => false)?.text ?? ''
   assert.match(text, /part0.*part1/s)
   assert.ok(tokenBound(text) <= 150)
-  assert.equal(hintForPrompt({ precedent: { ...PRECEDENT, strong: false } }, ''), undefined)
-})
-
-test('a page is quoted only if it fits the task and the budget, and deletes nothing', () => {
-  const page = { title: 'CONTRIBUTING.md, "Database"', passage: 'Run `make migrate`.', fits: true }
-  const textOf = (more: object): string | undefined => hintForPrompt({ page: { ...page, ...more } }, '')?.text
-  assert.match(textOf({}) ?? '', /CONTRIBUTING.*make migrate/s)
-  assert.equal(textOf({ fits: false }), undefined)
-  for (const more of [{ destructive: ['make migrate'] }, { passage: page.passage.repeat(40) }, { id: 'k_1' }])
-    assert.match(textOf(more) ?? '', /"Database"\n⟦end of data⟧$/)
+  assert.equal(
+    hintForPrompt({ precedent: { ...PRECEDENT, strong: false } }, () => false),
+    undefined,
+  )
 })
 
 /** Returns a session whose first prompt was answered while the index was being built. */
 async function beforeIndex(t: TestContext) {
   const { promise, resolve } = Promise.withResolvers<typeof PRECEDENT>()
-  const precedents = { here: () => promise, prepare: async () => undefined } as never
+  const precedents = { here: () => promise, facts: async () => undefined, prepare: async () => undefined } as never
   const { app } = realGateway({ kind: 'socket', behind: { precedents } }).app
   t.after(() => app.close())
   const send = async (event: object): Promise<string> =>
@@ -78,7 +72,7 @@ async function beforeIndex(t: TestContext) {
   assert.equal(await prompt(TASK), '{}')
   return {
     prompt,
-    command: () => send({ hook_event_name: 'PreToolUse', tool_input: { command: 'ls' } }),
+    command: (command = 'ls') => send({ hook_event_name: 'PreToolUse', tool_input: { command } }),
     finishIndex: () => (resolve(PRECEDENT), setImmediate()),
   }
 }
@@ -87,6 +81,13 @@ test('a precedent that missed its prompt goes with the next command', async (t) 
   const { command, finishIndex } = await beforeIndex(t)
   await finishIndex()
   assert.match(await command(), /openapi\.ts/)
+})
+
+test('a file that the session has read is not sent', async (t) => {
+  const { command, finishIndex } = await beforeIndex(t)
+  await command('cat openapi.ts')
+  await finishIndex()
+  assert.doesNotMatch(await command(), /openapi\.ts/)
 })
 
 test('a late precedent is dropped after some commands, and at the next prompt', async (t) => {
@@ -108,7 +109,7 @@ test('a precedent is sent only for a habit, and without the files that the promp
     { path: 'src/once.ts', times: 1, likely: true },
   ]
   const textFor = (times: number, prompt = ''): string | undefined =>
-    hintForPrompt({ precedent: { ...PRECEDENT, files, times } }, prompt)?.text
+    hintForPrompt({ precedent: { ...PRECEDENT, files, times } }, (path) => prompt.includes(path))?.text
   assert.deepEqual(textFor(3)?.match(/src\/\w+/g), ['src/routes'])
-  assert.deepEqual([textFor(2), textFor(3, 'add it to routes.ts')], [undefined, undefined])
+  assert.deepEqual([textFor(2), textFor(3, 'add it to src/routes.ts')], [undefined, undefined])
 })

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { marked } from 'marked'
 import { itemId } from '../../../../src/common/index.ts'
 import {
   bodyOfItem,
@@ -57,4 +58,12 @@ test('evidence, line ends and wrapping do not make a page differ from its item, 
 test('a page with another id, or with broken front matter, is read like any page', () => {
   assert.equal(readItemPage('---\nid: intro\n---\n# Intro\n'), undefined)
   assert.equal(readItemPage(pageOf(FIX).replace('kind: fix', 'kind: [')), undefined)
+})
+
+test('text stays text on a page, and comes back as it was', () => {
+  const title = String.raw`expected Array<string> in __init__ ![x](p.png) *.js \<b> and ${'`a<b>`'}`
+  const page = pageOf({ ...FIX, title, solution: { action: title, cause: 'See:\n\n```sh\nls build' } })
+  assert.doesNotMatch(marked.parse(page, { async: false }), /<(?:string|img|strong|em|b)\b/)
+  const { item } = readItemPage(page) ?? {}
+  assert.deepEqual([item?.title, item?.action, item?.cause], [title, title, 'See:\n\n```sh\nls build\n```'])
 })

@@ -9,6 +9,7 @@ import { problemOf } from '../../../../src/node/engine/context/index.ts'
 import { findPage } from '../../../../src/repository/pages/index.ts'
 import { answerForAgent } from '../../../../src/answer/render/index.ts'
 import { firstForHook } from '../../../support/local.ts'
+import { createRepository } from '../../../support/repository.ts'
 
 const base = mkdtempSync(join(tmpdir(), 'pages-'))
 after(() => rmSync(base, { recursive: true }))
@@ -28,7 +29,7 @@ const troubleshooting = (advice: string): string => `# Troubleshooting\n\n## \`$
 const parts: AnswerParts = {
   team: withoutTeam(() => undefined, assert.fail),
   readErrors: async (input) => problemOf(input),
-  precedents: { here: async () => undefined, elsewhere: async () => undefined },
+  precedents: { here: async () => undefined, elsewhere: async () => undefined, facts: async () => undefined },
   warn: assert.fail,
 }
 const resolve = async (folder: string | undefined, text = LOCKED): Promise<Answer> =>
@@ -97,4 +98,23 @@ test('a goal gets the section that is about it, and none that only shares a word
   }
   for (const [goal, title] of Object.entries(titles))
     assert.equal((await findPage({ folder, goal }))?.title, title, goal)
+})
+
+test('a tracked page anywhere answers with the list item that quotes the error, but not a changelog or a fixture', async (t) => {
+  const page = `Seeding\n=======\n\n* If it stops with \`\`ledger is locked by the nightly job\`\`, release it with::\n\n    make unlock\n\n* If it is slow, wait.\n`
+  const { commit, root } = createRepository(t, { 'CHANGES.rst': page, 'test/fixtures/help.rst': page })
+  assert.equal((await resolve(root)).verdict, 'nothing')
+  commit({ 'services/ledger/notes.rst': page })
+  const [{ file, solution } = assert.fail()] = (await resolve(root)).fixes
+  assert.equal(file, 'services/ledger/notes.rst')
+  assert.match(solution?.action ?? '', /^If it stops.*```\nmake unlock\n```$/s)
+  assert.equal((await resolve(root, 'Error: the nightly job has no space left')).verdict, 'nothing')
+})
+
+test('an agent is not told what it has loaded, and a person is', async () => {
+  const folder = checkout({ 'AGENTS.md': `${troubleshooting('Run `make unlock`.')}\n## Tests\n\nRun \`make test\`.` })
+  const goal = 'how do I run the tests'
+  assert.equal((await answerFailure({ text: LOCKED, folder, agent: 'hook' }, parts)).answer.verdict, 'nothing')
+  assert.equal(await findPage({ folder, goal, via: 'mcp' }), undefined)
+  assert.equal((await findPage({ folder, goal }))?.passage, 'Run `make test`.')
 })

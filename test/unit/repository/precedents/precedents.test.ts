@@ -98,3 +98,33 @@ test('another clone of the team answers for a project without a precedent, and a
   assert.equal(await precedents.here(join(dir, 'billing'), GOAL), undefined)
   assert.equal((await precedents.elsewhere(join(dir, 'billing'), GOAL))?.project, 'acme/shop')
 })
+
+test('questions get commands, people and commits, and no address', async (t) => {
+  const { passed, precedents, root, sh } = shop(t)
+  sh(`printf 'lint:\\n\\teslint src\\n' > Makefile; commit 'Add the linter'; git checkout -qb retries
+    echo 'exports.maxRetries = 3' > src/payments.js; git add -A
+    git commit -qm 'Limit payments' -m 'The bank blocks a fourth attempt.' --author 'dev2@example.com <dev2@example.com>'
+    git checkout -q main; git merge -q --no-ff retries -m 'Merge pull request #12 from acme/retries'`)
+  const rowsOf = async (question: string) => (await precedents.facts(root, question))?.rows
+  passed.push(...['npm test', 'npm test -- cart.test.js 2>&1 | tail'].map((command) => ({ command, head: '' })))
+  assert.deepEqual(await rowsOf('how do I run a single test?'), [
+    { what: 'npm test -- cart.test.js', note: '1 time' },
+  ])
+  assert.deepEqual(await rowsOf('how do I run the linter'), [{ what: 'make lint', note: 'eslint src' }])
+  assert.deepEqual(
+    (await rowsOf('who knows the payments?'))?.map(({ what }) => what),
+    ['dev2'],
+  )
+  const [{ body, note } = assert.fail()] = (await rowsOf('why is maxRetries so low?')) ?? []
+  assert.equal(body, 'The bank blocks a fourth attempt.')
+  assert.match(note, /^dev2, .*pull request #12, introduced maxRetries$/)
+  assert.deepEqual([await rowsOf('who knows the dark theme'), await rowsOf(GOAL)], [undefined, undefined])
+})
+
+test('commits that share only a word are no habit, and a bug gets the last commit of each file', async (t) => {
+  const { precedents, root, sh } = shop(t)
+  sh(`for n in 1 2 3; do echo "// search $n" >> src/helper1.js; commit "Add search step $n"; done`)
+  assert.equal((await precedents.here(root, 'add search for invoices'))?.times, 1)
+  const [first] = (await precedents.here(root, 'the search does not work'))?.files ?? []
+  assert.deepEqual([first?.path, first?.last?.subject], ['src/helper1.js', 'Add search step 3'])
+})

@@ -1,4 +1,10 @@
-/* The words of a text as a sorted array of numbers, which is small and can be searched without an inverted index. */
+import { remembering } from './collections.ts'
+import { FUNCTION_WORDS, stem as stemOnce } from './tokens.ts'
+
+/*
+ * The search of a repository's files, commits and pages. The words of a text are a sorted array of numbers, which is small
+ * and can be searched without an inverted index.
+ */
 
 /** Each entry has the hash of a word in its upper 24 bits, and how often the word occurs in the lower 8. */
 export type Terms = Uint32Array
@@ -7,49 +13,40 @@ const COUNT_MAX = 0xff
 const WORD = /\p{Lu}+(?!\p{Ll})\d*|\p{Lu}?[\p{Ll}\p{Lo}]+\d*/gu
 /** A name of code with several words: `buildApp`, `max_age`, `color-scheme`. */
 const NAME = /[A-Za-z\d]{1,40}(?:[_-][A-Za-z\d]{1,40}|(?<=[a-z\d])[A-Z][A-Za-z\d]{0,40}){1,6}/g
-const STOP: ReadonlySet<string> = new Set(
-  'a an and are as at be by can for from how in into is it like of on or our please should that the this to we when with you'.split(
-    ' ',
-  ),
-)
-
-const stemOf = (word: string): string =>
-  word.length > 4
-    ? word.replace(/ies$/, 'y').replace(/(?:ing|ed|es|(?<!s)s|e)$/, '')
-    : word.replace(/(?<=..[^s])s$/, '')
+const stemOf = remembering(stemOnce, { charsMax: 100, entriesMax: 20_000, totalMax: 400_000 })
 
 /** Returns the words of a text in their order, each as it was written and as its stem. */
-export const wordsIn = (text: string): readonly { readonly word: string; readonly stem: string }[] =>
+export const stemmedWords = (text: string): readonly { readonly word: string; readonly stem: string }[] =>
   (text.match(WORD) ?? []).flatMap((word) => {
     const lower = word.toLowerCase()
-    return lower.length < 2 || STOP.has(lower) ? [] : { word, stem: stemOf(lower) }
+    return lower.length < 2 || FUNCTION_WORDS.has(lower) ? [] : { word, stem: stemOf(lower) }
   })
 
 /** Returns the names of code in a text, in one spelling for all their forms. */
-export const namesIn = (text: string): readonly string[] => (text.match(NAME) ?? []).map((name) => nameOf(name))
+export const codeNamesIn = (text: string): readonly string[] => (text.match(NAME) ?? []).map((name) => codeName(name))
 
-export const nameOf = (...words: readonly string[]): string =>
+export const codeName = (...words: readonly string[]): string =>
   `=${stemOf(words.join('').toLowerCase().replaceAll(/[_-]/g, ''))}`
 
 /** FNV-1a. */
-export function hashOf(term: string): number {
+export function hashOfTerm(term: string): number {
   let hash = 0x81_1c_9d_c5
   for (let at = 0; at < term.length; at++) hash = Math.imul(hash ^ term.charCodeAt(at), 0x01_00_01_93)
   return hash >>> 8
 }
 
-export function termsOf(text: string): Terms {
+export function hashedTerms(text: string): Terms {
   const counts = new Map<number, number>()
   const add = (term: string, count: number): void => {
-    const hash = hashOf(term)
+    const hash = hashOfTerm(term)
     counts.set(hash, (counts.get(hash) ?? 0) + count)
   }
   // A file repeats its tokens, so each is split once.
   const tokens = new Map<string, number>()
   for (const token of text.match(/[\p{L}\d_-]{2,80}/gu) ?? []) tokens.set(token, (tokens.get(token) ?? 0) + 1)
   for (const [token, count] of tokens) {
-    for (const { stem } of wordsIn(token)) add(stem, count)
-    for (const name of namesIn(token)) add(name, count)
+    for (const { stem } of stemmedWords(token)) add(stem, count)
+    for (const name of codeNamesIn(token)) add(name, count)
   }
   return Uint32Array.from(counts, ([hash, count]) => hash * (COUNT_MAX + 1) + Math.min(count, COUNT_MAX)).sort()
 }
@@ -74,25 +71,39 @@ export interface ScoredTerms {
   readonly shares: Float64Array
   /** The texts with each word. */
   readonly places: readonly (readonly number[])[]
+  /** How often each word is in a text that has it. A subject is repeated, and a word of prose is not. */
+  readonly repeats: readonly number[]
 }
 
-export function score(hashes: readonly number[], texts: readonly Terms[]): ScoredTerms {
+/** `factors`: the weight of each word besides its rarity. */
+export function scoreTexts(
+  hashes: readonly number[],
+  texts: readonly Terms[],
+  factors: readonly number[] = [],
+): ScoredTerms {
   const [scores, shares] = [new Float64Array(texts.length), new Float64Array(texts.length)]
   const average = texts.reduce((sum, { length }) => sum + length, 0) / texts.length || 1
   let total = 0
-  const places = hashes.map((hash) => {
+  const repeats = hashes.map(() => 0)
+  const places = hashes.map((hash, word) => {
     const hits: number[] = []
     for (let at = 0; at < texts.length; at++) if (countIn(texts[at] as Terms, hash) > 0) hits.push(at)
-    const weight = Math.log(1 + (texts.length - hits.length + 0.5) / (hits.length + 0.5))
+    const weight = (factors[word] ?? 1) * Math.log(1 + (texts.length - hits.length + 0.5) / (hits.length + 0.5))
     total += weight
     for (const at of hits) {
       const text = texts[at] as Terms
       const count = countIn(text, hash)
       scores[at] =
         (scores[at] ?? 0) + (weight * count * 2.2) / (count + 1.2 * (0.25 + (0.75 * text.length) / average))
+      repeats[word] = (repeats[word] ?? 0) + count / hits.length
       shares[at] = (shares[at] ?? 0) + weight
     }
     return hits
   })
-  return { scores, shares: shares.map((one) => one / (total || 1)), places }
+  return { scores, shares: shares.map((one) => one / (total || 1)), places, repeats }
 }
+
+/** Returns the distinct words of a question, for `scoreTexts`. */
+export const hashesOf = (text: string): readonly number[] => [
+  ...new Set(stemmedWords(text).map(({ stem }) => hashOfTerm(stem))),
+]
