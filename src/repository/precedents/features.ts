@@ -48,9 +48,9 @@ const PROPOSED = 40
 const SMOOTHING = 3
 
 export const TEST = /(?:^|\/)(?:tests?|spec|__tests__|e2e|testdata)\/|[._-](?:test|spec)[.-]|(?:^|\/)test_/
-export const DOCUMENT = /\.(?:mdx?|rst|adoc|txt)$/i
+const DOCUMENT = /\.(?:mdx?|rst|adoc|txt)$/i
 const DATA = /\.(?:json|ya?ml|toml|xml|snap|svg|png)$/i
-const ADDS = /^(?:\W*feat|(?:\S+: )?(?:add|implement|support|introduce)\b)/i
+export const ADDS = /^(?:\W*feat|(?:\S+: )?(?:add|implement|support|introduce)\b)/i
 
 const maxOf = (values: ArrayLike<number>): number => {
   let max = 0

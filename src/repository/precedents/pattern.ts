@@ -1,6 +1,6 @@
 import { basename, dirname } from 'node:path/posix'
 import { isComplaint } from '../../resolve/concepts/index.ts'
-import type { Similar } from './features.ts'
+import { ADDS, type Similar } from './features.ts'
 import type { Past, View } from './history.ts'
 import type { Ranking } from './rank.ts'
 import { DAY_MS, stemmedWords } from '../../common/index.ts'
@@ -24,7 +24,7 @@ const FIRST_FILES = 5
 const [LIKE_WORDS, LIKE_FILES] = [0.5, 0.5]
 /** A commit that is this much older fits half as well. Milliseconds. */
 const HALF_LIFE_MS = 730 * DAY_MS
-/** Without a new file, a pattern needs this many commits, and places that most of them change. */
+/** Without a new file, a pattern needs this many commits. */
 const HABIT_MIN = 3
 /** Words of the name of what is built. */
 const NAME_WORDS_MAX = 3
@@ -69,13 +69,19 @@ export function patternOf(view: View, goal: string, { files, similar }: Ranking)
   const shared = asked.filter(({ stem }) => 2 * alike.filter((one) => says(one, stem)).length > alike.length)
   const name = asked.filter((one) => !shared.includes(one)).map(({ word }) => word.toLowerCase())
   const isAnalogous = shared.length > 0 && name.length <= NAME_WORDS_MAX && !isRepair(goal)
-  const same = alike.filter((one) => shared.some(({ stem }) => says(one, stem)) && !isRepair(one.commit.subject))
-  const added = isAnalogous && name.length > 0 ? addedFor(view, same, name, stemsOf(goal)) : []
-  const usual = [...own].filter(
-    (place) => 3 * same.filter((one) => placesOf(view, one).has(place)).length >= 2 * same.length,
-  )
-  const isRepeated =
-    isAnalogous && (added.length > 0 || (name.length > 0 && Math.min(same.length, usual.length) >= HABIT_MIN))
+  const isOnlyRenamed = ({ commit: { subject } }: Past): boolean => {
+    const words = stemsOf(subject.replace(/^\S+: |#\d+/g, '')).difference(GENERAL)
+    return (
+      ADDS.test(subject) &&
+      shared.every(({ stem }) => words.has(stem)) &&
+      words.size <= shared.length + NAME_WORDS_MAX
+    )
+  }
+  const named = alike.filter((one) => shared.some(({ stem }) => says(one, stem)) && !isRepair(one.commit.subject))
+  const added = isAnalogous && name.length > 0 ? addedFor(view, named, name, stemsOf(goal)) : []
+  // Commits on one subject change the same files too. Without a new file, only their wording tells a kind of work.
+  const same = added.length > 0 ? named : named.filter(isOnlyRenamed)
+  const isRepeated = added.length > 0 || (isAnalogous && name.length > 0 && own.size > 1 && same.length >= HABIT_MIN)
   if (!isRepeated) return { commits: [closest.past], isRepeated, added: [] }
   const start = name.length > 0 ? goal.toLowerCase().indexOf(name[0] ?? '') : -1
   // Only a name at the end of a goal can be left out.

@@ -6,7 +6,7 @@ import { inbound } from '../../privacy/safety/index.ts'
 import { isComplaint } from '../../resolve/concepts/index.ts'
 import { readProjectFile } from '../files.ts'
 import { tryGit } from '../git.ts'
-import { DOCUMENT, titleOf } from './features.ts'
+import { titleOf } from './features.ts'
 import type { Past, View } from './history.ts'
 import { patternOf } from './pattern.ts'
 import { rank } from './rank.ts'
@@ -46,15 +46,16 @@ export function precedentIn(view: View, goal: string): Precedent | undefined {
         ),
   )
   const ranked = ranking.files
-    .map(({ at, probability }) => ({
+    .map(({ at, measures: { isDocument = 0, votes = 0 }, probability }) => ({
       path: view.files[at]?.path ?? '',
+      // A manual has every word of a task, so it needs commits that speak for it.
+      isAside: isDocument > 0 && votes < 0.5,
       last: view.history[view.files[at]?.commits[0] ?? -1],
       probability,
       times: commits.filter(({ files }) => files.includes(at)).length,
     }))
     .filter(({ path }) => !examples.has(path))
-  // A manual has every word of a task, and changes after the code.
-  const first = ranked.filter(({ path }) => /\bdoc|readme/i.test(goal) || !DOCUMENT.test(path)).slice(0, LIKELY.max)
+  const first = ranked.filter(({ isAside }) => !isAside).slice(0, LIKELY.max)
   const changed = isRepeated ? ranked : [...new Set([...first, ...ranked])]
   const isClose = strong || Number(ranking.similar.find(({ past }) => past === commits[0])?.share) >= CLOSE_MIN
   const least = LIKELY.share * (changed[0]?.probability ?? 0)

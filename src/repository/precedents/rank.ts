@@ -25,6 +25,7 @@ export interface Ranking {
 
 const SEEDS = 8
 const FIRST = 5
+const BLEND = { fitted: 0.6, plain: 2.4 }
 
 function weighed(measures: Measures, weights: Readonly<Measures>): number {
   let sum = 0
@@ -77,8 +78,24 @@ export const seedsOf = (
 export const chanceOf = (measures: Measures, weights: Readonly<Measures>): number =>
   1 / (1 + Math.exp(-weighed(measures, weights)))
 
+/** Adds a plain search of contents, paths and messages, which holds up better in a repository unlike the fitted ones. */
+function withPlainSearch(files: readonly RankedFile[]): readonly RankedFile[] {
+  const scaled = (valueOf: (measures: Measures) => number): typeof valueOf => {
+    const max = Math.max(...files.map(({ measures }) => valueOf(measures))) || 1
+    return (measures) => valueOf(measures) / max
+  }
+  const found = scaled(({ content = 0, place = 0 }) => content + place / 2)
+  const [both, along] = [scaled((one) => found(one) + (one['votes'] ?? 0)), scaled((one) => one['along'] ?? 0)]
+  const all = files.map(({ at, measures, probability }) => ({
+    at,
+    measures: { ...measures, fitted: Math.log(probability), plain: both(measures) + along(measures) / 3 },
+  }))
+  return ranked(all, BLEND)
+}
+
 export function rank(view: View, goal: string): Ranking {
   const measured = measure(view, goal)
   const files = ranked(withCompanions(view, measured, seedsOf(measured.candidates)), WEIGHTS.together)
-  return { files, similar: measured.similar, confidence: chanceOf(measuresOf(files, measured), WEIGHTS.strong) }
+  const confidence = chanceOf(measuresOf(files, measured), WEIGHTS.strong)
+  return { files: withPlainSearch(files), similar: measured.similar, confidence }
 }
