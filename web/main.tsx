@@ -14,30 +14,30 @@ import {
   Waypoints,
 } from 'lucide-preact'
 import { type JSX, render } from 'preact'
-import { resumeSession, session, signIn, signOut } from './api.ts'
-import { Ask } from './ask.tsx'
-import { Home } from './home.tsx'
-import { lazy } from './lazy.tsx'
-import { connection } from './live.ts'
-import { Problem, useApi } from './parts.tsx'
-import { Projects } from './projects.tsx'
-import { Review } from './review.tsx'
-import { mayDiscard, route, ticket } from './route.ts'
-import type { Reply, Status } from './types.ts'
+import { resumeSession, session, signIn, signOut } from './shared/api.ts'
+import { Ask } from './ask/ask.tsx'
+import { Home } from './home/home.tsx'
+import { lazy } from './shared/lazy.tsx'
+import { connection } from './shared/live.ts'
+import { Problem, useApi } from './shared/parts.tsx'
+import { Projects } from './projects/projects.tsx'
+import { Review } from './review/review.tsx'
+import { mayDiscard, route, ticket } from './shared/route.ts'
+import type { Reply, Status } from './shared/types.ts'
 
 type Screens = Readonly<Record<string, readonly [name: string, Icon: LucideIcon, Screen: () => JSX.Element]>>
 const OF_TEAM: Screens = {
   '': ['Home', House, Home],
   ask: ['Ask', MessageCircleQuestionMark, Ask],
-  knowledge: ['Knowledge', Library, lazy(async () => (await import('./knowledge.tsx')).Knowledge)],
+  knowledge: ['Knowledge', Library, lazy(async () => (await import('./knowledge/knowledge.tsx')).Knowledge)],
   review: ['Review', ListChecks, Review],
   projects: ['Projects', FolderGit2, Projects],
 }
 const OF_SWARM: Screens = {
-  nodes: ['Nodes', Server, lazy(async () => (await import('./nodes.tsx')).Nodes)],
-  activity: ['Activity', History, lazy(async () => (await import('./activity.tsx')).Activity)],
-  metrics: ['Metrics', ChartLine, lazy(async () => (await import('./metrics.tsx')).Metrics)],
-  settings: ['Settings', Settings2, lazy(async () => (await import('./settings.tsx')).Settings)],
+  nodes: ['Nodes', Server, lazy(async () => (await import('./nodes/nodes.tsx')).Nodes)],
+  activity: ['Activity', History, lazy(async () => (await import('./activity/activity.tsx')).Activity)],
+  metrics: ['Metrics', ChartLine, lazy(async () => (await import('./metrics/metrics.tsx')).Metrics)],
+  settings: ['Settings', Settings2, lazy(async () => (await import('./settings/settings.tsx')).Settings)],
 }
 const SCREENS = { ...OF_TEAM, ...OF_SWARM }
 const CONNECTION = { connecting: 'connecting …', live: 'live', lost: 'connection lost, trying again …' }

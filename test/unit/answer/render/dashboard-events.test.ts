@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { auditSentence, sentence } from '../../../../web/events.ts'
+import { auditSentence, sentence } from '../../../../web/activity/events.ts'
 
 test('the dashboard says stages and local users in plain words', () => {
   const stage = (name: string): string => sentence({ type: 'stage', stage: name })

@@ -1,0 +1,148 @@
+import { ArrowUp, Plus, X } from 'lucide-preact'
+import type { JSX } from 'preact'
+import { useState } from 'preact/hooks'
+import { type Fields, fields } from '../../src/common/json.ts'
+import { parsed, type Part, textOf, valueAt, withValue } from './item-parts.ts'
+import { Field, focusOnMount } from '../shared/parts.tsx'
+
+interface Edited {
+  readonly value: Fields
+  readonly onChange: (value: Fields) => void
+}
+
+/**
+ * Shows a field for each part that has a value or is `usual`, and buttons that add the others. A field keeps what was typed,
+ * so it reads `value` only when it appears.
+ */
+export function PartFields({
+  onChange,
+  parts,
+  required,
+  usual = required,
+  value,
+}: Edited & {
+  readonly parts: readonly Part[]
+  readonly required: readonly string[]
+  readonly usual?: readonly string[]
+}): JSX.Element {
+  const [first] = useState(value)
+  const [added, setAdded] = useState<readonly string[]>([])
+  const isShown = ({ path }: Part): boolean =>
+    usual.includes(path) || added.includes(path) || valueAt(first, path) !== undefined
+  const others = parts.filter((part) => !isShown(part))
+  return (
+    <>
+      {parts.filter(isShown).map((part) => {
+        const { hint, label, path, type } = part
+        const set = (next: unknown): void => onChange(withValue(value, path, next))
+        if (typeof type !== 'string')
+          return (
+            <Rows
+              key={path}
+              label={label}
+              parts={type}
+              first={valueAt(first, path) as Fields[] | undefined}
+              onChange={set}
+            />
+          )
+        const input = {
+          defaultValue: textOf(part, first),
+          required: required.includes(path),
+          ref: added.at(-1) === path ? focusOnMount : null,
+          onInput: (event: Event): void => set(parsed(part, (event.currentTarget as HTMLInputElement).value)),
+        }
+        return (
+          <Field key={path} label={label} hint={hint ?? HINTS[type]}>
+            {(control) =>
+              type === 'line' || type === 'words' ? (
+                <input {...control} {...input} />
+              ) : (
+                <textarea {...control} {...input} rows={2} class={type === 'code' ? 'code' : ''} />
+              )
+            }
+          </Field>
+        )
+      })}
+      <div class="row additions">
+        {others.map(({ label, path }) => (
+          <button
+            key={path}
+            type="button"
+            class="small quiet"
+            aria-label={`Add: ${label}`}
+            onClick={() => setAdded([...added, path])}
+          >
+            <Plus /> {label}
+          </button>
+        ))}
+      </div>
+    </>
+  )
+}
+
+const HINTS: Readonly<Record<string, string>> = { lines: 'One on each line.', words: 'With commas between them.' }
+
+let rowsMade = 0
+const rowOf = (value: unknown = {}) => ({ key: ++rowsMade, value: fields(value) })
+
+/** Edits a list whose rows can be added, moved and removed. The first part of a row is its essential one. */
+function Rows({
+  first = [{}],
+  label,
+  onChange,
+  parts,
+}: {
+  readonly label: string
+  readonly parts: readonly Part[]
+  readonly first: readonly Fields[] | undefined
+  readonly onChange: (rows: readonly Fields[]) => void
+}): JSX.Element {
+  const [rows, setRows] = useState(() => first.map(rowOf))
+  const essential = parts[0]?.path ?? ''
+  const update = (next: typeof rows): void => {
+    setRows(next)
+    onChange(next.map(({ value }) => value).filter((value) => parts.some((part) => textOf(part, value) !== '')))
+  }
+  return (
+    <div class="rows">
+      {rows.map((row, at) => {
+        const name = `${label} ${at + 1}`
+        return (
+          <fieldset key={row.key}>
+            <legend>{name}</legend>
+            <div class="row tools">
+              {at > 0 && (
+                <button
+                  type="button"
+                  class="small quiet"
+                  aria-label={`Move up: ${name}`}
+                  onClick={() => update(rows.toSpliced(at, 1).toSpliced(at - 1, 0, row))}
+                >
+                  <ArrowUp />
+                </button>
+              )}
+              <button
+                type="button"
+                class="small quiet"
+                aria-label={`Remove: ${name}`}
+                onClick={() => update(rows.toSpliced(at, 1))}
+              >
+                <X />
+              </button>
+            </div>
+            <PartFields
+              parts={parts}
+              usual={[essential]}
+              required={Object.keys(row.value).length > 0 ? [essential] : []}
+              value={row.value}
+              onChange={(value) => update(rows.with(at, { ...row, value }))}
+            />
+          </fieldset>
+        )
+      })}
+      <button type="button" class="small" aria-label={`Add: ${label}`} onClick={() => update([...rows, rowOf()])}>
+        <Plus /> {label}
+      </button>
+    </div>
+  )
+}

@@ -1,0 +1,143 @@
+import { FolderGit2, Lock } from 'lucide-preact'
+import type { JSX } from 'preact'
+import { useState } from 'preact/hooks'
+import { counted } from '../../src/common/text.ts'
+import { api } from '../shared/api.ts'
+import { Inline } from '../shared/markdown.tsx'
+import { Badge, capitalised, Empty, Heading, Problem, Time, useApi, useTask } from '../shared/parts.tsx'
+import type { Item, Reply } from '../shared/types.ts'
+import { Exposed } from './exposed.tsx'
+
+type Project = Reply<'GET /v1/projects'>['projects'][number]
+
+/** Returns the name of a project without its host, or without the folders above it. */
+export const shortName = (name: string): string =>
+  name
+    .split('/')
+    .slice(name.startsWith('/') ? -1 : 1)
+    .join('/') || name
+
+export const useProjects = () => useApi<Reply<'GET /v1/projects'>>('/v1/projects')
+
+/** Returns a function that names the project of an item, if this machine has a clone of it. */
+export function useProjectNames(): (item: Pick<Item, 'origin' | 'scope'>) => string | undefined {
+  const projects = useProjects().data?.projects ?? []
+  return ({ origin, scope }) =>
+    projects.find(({ keys }) => keys.includes(scope?.project ?? origin?.project ?? ''))?.name
+}
+
+export function Projects(): JSX.Element {
+  const { data, error, reload } = useProjects()
+  const projects = data?.projects.toSorted((a, b) => a.name.localeCompare(b.name))
+  return (
+    <>
+      <Heading
+        title="Projects"
+        about="Captured fixes and the counts of errors leave this machine only from team projects, and without their values."
+      />
+      <Problem error={error} />
+      {projects?.length === 0 && (
+        <Empty>
+          No project is known yet. Run a command such as <code>mcp-swarm run -- npm test</code> in a repository.
+        </Empty>
+      )}
+      {projects && projects.length > 0 && (
+        <ul class="list projects">
+          {projects.map((project) => (
+            <ProjectRow key={project.name} project={project} onChange={reload} />
+          ))}
+        </ul>
+      )}
+      <Exposed key={projects?.map(({ team }) => team).join()} />
+    </>
+  )
+}
+
+function ProjectRow({
+  onChange,
+  project,
+}: {
+  readonly project: Project
+  readonly onChange: () => void
+}): JSX.Element {
+  const { folder, name, reason, team, waiting, why } = project
+  const [isOpen, setOpen] = useState(false)
+  const task = useTask()
+  const toggle = (event: Event): void => {
+    // The switch shows what the node says.
+    event.preventDefault()
+    if (
+      !team &&
+      waiting > 0 &&
+      !confirm(
+        `Share ${name}? ${counted(waiting, 'private fix', 'private fixes')} will reach the other nodes at once.`,
+      )
+    )
+      return
+    task.start(() =>
+      api('PUT', '/v1/project', { body: { project: name, decision: team ? 'keep' : 'share' } }).then(onChange),
+    )
+  }
+  return (
+    <li class={team ? 'good' : ''}>
+      {team ? <FolderGit2 /> : <Lock />}
+      <div class="entry">
+        <span class="title">{name}</span>{' '}
+        <Badge kind={team ? 'good' : ''}>{team ? 'team project' : 'stays here'}</Badge>
+        <p>
+          <Inline text={capitalised(why)} />.{' '}
+          {waiting > 0 && `${counted(waiting, 'fix', 'fixes')} will be shared if it becomes a team project.`}
+        </p>
+        {folder !== name && <p class="meta">{folder}</p>}
+        <Problem error={task.error} />
+        <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
+          <summary>What has left this machine</summary>
+          {isOpen && <Sent key={team} name={name} />}
+        </details>
+      </div>
+      <input
+        type="checkbox"
+        role="switch"
+        aria-label={`Share ${name} with the team`}
+        checked={team}
+        disabled={reason === 'file' || reason === 'variable'}
+        onClick={toggle}
+      />
+    </li>
+  )
+}
+
+function Sent({ name }: { readonly name: string }): JSX.Element {
+  const { data, error } = useApi<Reply<'GET /v1/project/shared'>>(
+    `/v1/project/shared?project=${encodeURIComponent(name)}`,
+    null,
+  )
+  if (!data) return <Problem error={error} />
+  return (
+    <div class="columns sent">
+      <section>
+        <h2>{counted(data.items.length, 'item')} that other nodes have</h2>
+        <ul>
+          {data.items.map(({ at, id, title }) => (
+            <li key={id}>
+              <a href={`#/knowledge/${id}`}>{title}</a>{' '}
+              <small>
+                <Time at={at} />
+              </small>
+            </li>
+          ))}
+        </ul>
+      </section>
+      <section>
+        <h2>{counted(data.errors.length, 'error')} whose counts they can read</h2>
+        <ul>
+          {data.errors.map(({ count, message }) => (
+            <li key={message}>
+              <code>{message}</code> <small>{count} ×</small>
+            </li>
+          ))}
+        </ul>
+      </section>
+    </div>
+  )
+}
