@@ -71,6 +71,7 @@ export interface Planted {
 export function* plant(root: string, command: string, random: Random): Generator<Planted> {
   const commits = git(root, 'rev-list', '--first-parent', '--reverse', `-${COMMITS + 1}`, 'HEAD').split('\n')
   const [base = '', tip = ''] = [commits[0], commits.at(-1)]
+  if (exitOf(root, command) !== 0) throw new Error(`${command} fails in ${root} without any regression`)
   const shuffled = mutationsOf(root, commits)
     .map((one) => ({ ...one, order: random.next() }))
     .sort((a, b) => a.order - b.order)
