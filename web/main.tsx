@@ -17,12 +17,13 @@ import { type JSX, render } from 'preact'
 import { resumeSession, session, signIn, signOut } from './shared/api.ts'
 import { Ask } from './ask/ask.tsx'
 import { Home } from './home/home.tsx'
+import { Confirmation } from './shared/confirm.tsx'
 import { lazy } from './shared/lazy.tsx'
 import { connection } from './shared/live.ts'
-import { Problem, useApi } from './shared/parts.tsx'
+import { Placeholders, Problem, useApi } from './shared/parts.tsx'
 import { Projects } from './projects/projects.tsx'
 import { Review } from './review/review.tsx'
-import { mayDiscard, route, ticket } from './shared/route.ts'
+import { ifDiscarded, route, ticket } from './shared/route.ts'
 import type { Reply, Status } from './shared/types.ts'
 
 type Screens = Readonly<Record<string, readonly [name: string, Icon: LucideIcon, Screen: () => JSX.Element]>>
@@ -42,6 +43,9 @@ const OF_SWARM: Screens = {
 const SCREENS = { ...OF_TEAM, ...OF_SWARM }
 const CONNECTION = { connecting: 'connecting …', live: 'live', lost: 'connection lost, trying again …' }
 
+/** The navigation of a phone scrolls sideways. */
+const reveal = (link: HTMLElement | null): void => link?.scrollIntoView({ block: 'nearest', inline: 'center' })
+
 const signInError = signal<Error | undefined>(undefined)
 
 // After expiry the screen stays, so that unsaved edits survive a new sign-in.
@@ -60,7 +64,12 @@ function Frame(): JSX.Element {
   const waiting = joining?.pending.length ?? 0
   const links = (screens: Screens): readonly JSX.Element[] =>
     Object.entries(screens).map(([path, [title, Icon]]) => (
-      <a key={path} href={`#/${path}`} aria-current={path === screen ? 'page' : undefined}>
+      <a
+        key={path}
+        href={`#/${path}`}
+        aria-current={path === screen ? 'page' : undefined}
+        ref={path === screen ? reveal : null}
+      >
         <Icon />
         {title}
       </a>
@@ -98,7 +107,7 @@ function Frame(): JSX.Element {
             class="small quiet"
             aria-label="Sign out"
             title="Sign out"
-            onClick={() => mayDiscard() && void signOut()}
+            onClick={() => ifDiscarded(signOut)}
           >
             <LogOut />
           </button>
@@ -112,7 +121,9 @@ function Frame(): JSX.Element {
           </p>
         )}
         <Screen />
+        <Placeholders />
       </main>
+      <Confirmation />
     </>
   )
 }

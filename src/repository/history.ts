@@ -112,7 +112,7 @@ async function readCommits(root: string, which: readonly string[]): Promise<read
 }
 
 export const readCommitsById = async (root: string, ids: readonly string[]): Promise<readonly Commit[]> =>
-  ids.length === 0 ? [] : readCommits(root, ['--no-walk', ...ids]).catch(() => [])
+  ids.length === 0 ? [] : readCommits(root, ['--no-walk', '--ignore-missing', ...ids]).catch(() => [])
 
 /** Returns the commits after a recent ancestor of the one that is checked out; none if no ancestor is the wanted one. */
 export async function readCommitsAfter(root: string, isWanted: (id: string) => boolean): Promise<readonly Commit[]> {

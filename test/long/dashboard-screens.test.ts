@@ -151,8 +151,8 @@ test('dashboard: sign-in, all screens, edits and a leader failure', { skip: whyN
     await page.getByLabel('Cause').fill('too late')
     await save(page)
     await page.getByText('This item was changed while').waitFor()
-    page.once('dialog', (dialog) => void dialog.accept())
     await page.getByRole('link', { name: 'Cancel' }).click()
+    await page.getByRole('button', { name: 'Discard' }).click()
   })
 
   assert.deepEqual(

@@ -102,6 +102,7 @@ const NOTHING = {
 }
 
 const NO_WAYS = {
+  all: async () => [],
   briefing: async () => [],
   before: async () => undefined,
   after: async () => undefined,

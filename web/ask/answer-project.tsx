@@ -3,11 +3,44 @@ import type { JSX } from 'preact'
 import { counted } from '../../src/common/text.ts'
 import { Text, Warnings } from '../knowledge/item-text.tsx'
 import { Inline } from '../shared/markdown.tsx'
-import { Badge, Time } from '../shared/parts.tsx'
+import { Badge, capitalised, Paragraphs, Time } from '../shared/parts.tsx'
 import { shortName } from '../projects/projects.tsx'
 import type { Answer, GuideAnswer } from '../shared/types.ts'
 
 /* The parts of an answer that come from a project's clone. */
+
+const TONES = { new: 'bad', before: 'good', flaky: 'warn', here: 'warn', unknown: '' } as const
+
+/** Shows what the team's runs say about each failed test of an output. */
+export function Verdicts({
+  answer: { notes = [], notLoaded = [], tests = [] },
+}: {
+  readonly answer: Answer
+}): JSX.Element {
+  return (
+    <>
+      {tests.some(({ why }) => why) && (
+        <ul class="list" aria-label="Failed tests">
+          {tests.map(({ job, message, name, verdict, why }) => (
+            <li key={`${job} ${name}`}>
+              <span class="verdict">
+                <Badge kind={TONES[verdict]}>{verdict}</Badge>
+              </span>
+              <div class="entry">
+                <span class="title mono">{name}</span> {job && <small>{job}</small>}
+                {why ? <p class="about">{capitalised(why)}</p> : <p class="about mono">{message}</p>}
+              </div>
+            </li>
+          ))}
+        </ul>
+      )}
+      <Paragraphs
+        kind="notice"
+        lines={[notLoaded.length > 0 && `did not load: ${notLoaded.join(', ')}`, ...notes.map(({ text }) => text)]}
+      />
+    </>
+  )
+}
 
 /** Shows what has changed before an error, what the suspected package says, and what others needed after it. */
 export function Changes({

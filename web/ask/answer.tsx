@@ -3,7 +3,7 @@ import { Fragment, type JSX } from 'preact'
 import { ago } from '../../src/common/moment.ts'
 import * as say from '../../src/answer/render/words.ts'
 import { FoundCard } from './answer-card.tsx'
-import { Facts, Changes, Page, Precedent } from './answer-project.tsx'
+import { Changes, Facts, Page, Precedent, Verdicts } from './answer-project.tsx'
 import type { Asked, Question } from './asking.ts'
 import { type Draft, write } from '../knowledge/draft.ts'
 import { GuideText, SolutionText, Text, Warnings } from '../knowledge/item-text.tsx'
@@ -19,7 +19,7 @@ interface Shown {
 export function WholeAnswer({ answer, question }: Shown): JSX.Element {
   const { guide, memories, message, note, order, resolve, verdict } = answer
   const { also = [], behind = 0, unindexed = 0 } = resolve
-  const isKnown = verdict === 'known'
+  const isKnown = verdict === 'known' || resolve.tests?.some(({ why }) => why) === true
   const parts = {
     precedent: guide?.precedent && <Precedent precedent={guide.precedent} />,
     facts: guide?.facts && <Facts facts={guide.facts} />,
@@ -50,6 +50,7 @@ export function WholeAnswer({ answer, question }: Shown): JSX.Element {
           note,
         ]}
       />
+      <Verdicts answer={resolve} />
       <Changes answer={resolve} />
       {!isKnown && others}
       {also.length > 0 && <Problem label="The main error" answer={resolve} />}

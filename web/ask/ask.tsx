@@ -41,6 +41,7 @@ export function Ask(): JSX.Element {
         <textarea
           id="question"
           rows={2}
+          class={text.value.includes('\n') ? 'code' : ''}
           required
           aria-label="Question"
           placeholder="Paste an error, describe a goal, or ask a question"

@@ -12,7 +12,7 @@ export interface Question {
 }
 
 const PROJECT = 'mcp-swarm.project'
-const DRAFT = 'mcp-swarm.question'
+const DRAFT = 'mcp-swarm.asked'
 
 export const text = signal('')
 /** The name of the project to ask in; empty for none. */
@@ -33,11 +33,14 @@ session.subscribe((state) => {
   result.value = {}
 })
 
-// Keeps the question across a reload. It may contain secrets, so it is stored only from leaving the page to its next load.
+// Keeps the question across a reload, after which it is answered again. It may contain secrets, so it is stored only from leaving the page to its next load.
 addEventListener('pagehide', () => {
-  if (session.value !== 'none' && text.value !== '') sessionStorage.setItem(DRAFT, text.value)
+  if (session.value !== 'none' && text.value !== '')
+    sessionStorage.setItem(DRAFT, JSON.stringify([text.value, result.value.question]))
 })
-text.value = sessionStorage.getItem(DRAFT) ?? ''
+const [typed = '', answered] = JSON.parse(sessionStorage.getItem(DRAFT) ?? '[]') as [string?, Question?]
+text.value = typed
+result.value = { question: answered ?? undefined }
 addEventListener('pageshow', () => sessionStorage.removeItem(DRAFT))
 
 export const ask = (): void => void send({ text: text.value, project: project.value || undefined })
@@ -45,10 +48,10 @@ export const ask = (): void => void send({ text: text.value, project: project.va
 /** Replaces the answer by the current one, because its items may have been edited since. */
 export function refresh(): void {
   const { answer, question } = result.value
-  if (answer && question) void send(question, answer)
+  if (question) void send(question, answer ?? {})
 }
 
-async function send(question: Question, before?: Asked): Promise<void> {
+async function send(question: Question, before?: Partial<Asked>): Promise<void> {
   const pending = (result.value = { isBusy: true })
   try {
     const body = { ...question, again: before !== undefined }

@@ -5,6 +5,8 @@ import { counted } from '../../src/common/text.ts'
 import { askNow, submitOnEnter } from '../ask/ask.tsx'
 import { write } from '../knowledge/draft.ts'
 import { noticesOf } from './health.ts'
+import { shortName, useProjects } from '../projects/projects.tsx'
+import { Broken } from '../projects/runs.tsx'
 import { Needs } from './needs.tsx'
 import { nodes } from '../shared/live.ts'
 import { Inline } from '../shared/markdown.tsx'
@@ -13,11 +15,14 @@ import type { Item, NodeView, Reply, Report, Status } from '../shared/types.ts'
 import { FixFacts, useWeek, type WeekFix } from '../review/week.tsx'
 
 const FIXES_SHOWN = 7
+/** Projects whose default branch is looked at, the last used ones. */
+const CLONES_MAX = 10
 
 export function Home(): JSX.Element {
   const { data: status, error } = useApi<Status>('/v1/status', 3_000)
   const { data: report } = useApi<Report>('/v1/report', 60_000)
   const { data: week } = useWeek(30_000)
+  const clones = useProjects().data?.projects
   return (
     <>
       <Heading title="Home">
@@ -27,6 +32,11 @@ export function Home(): JSX.Element {
       </Heading>
       <Problem error={error} />
       {status && <Health status={status} />}
+      <ul class="list runs broken" aria-label="Broken now">
+        {clones?.slice(-CLONES_MAX).map(({ name }) => (
+          <Broken key={name} name={name} label={shortName(name)} />
+        ))}
+      </ul>
       <AskBox />
       <Savings status={status} report={report} week={week} />
       <div class="columns">
@@ -79,7 +89,7 @@ function AskBox(): JSX.Element {
     <form class="ask-box" onSubmit={submit}>
       <textarea
         name="question"
-        rows={2}
+        rows={1}
         required
         aria-label="Question"
         placeholder="Paste an error, describe a goal, or ask a question"

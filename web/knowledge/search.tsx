@@ -195,7 +195,7 @@ function Items({
 }): JSX.Element {
   const projectOf = useProjectNames()
   return (
-    <ul class="list">
+    <ul class="list items">
       {items.map((item) => {
         const { id, kind, provenance, title, trust } = item
         const [name, Icon] = kindOf(kind)

@@ -4,7 +4,7 @@ import { Chart } from './chart.tsx'
 import { metrics } from '../shared/live.ts'
 import { Empty, Heading, number, Problem, Table, Tile, useApi } from '../shared/parts.tsx'
 import { go, route } from '../shared/route.ts'
-import type { Reply } from '../shared/types.ts'
+import type { Reply, Report } from '../shared/types.ts'
 
 type Counts = Reply<'GET /v1/activity'>
 
@@ -28,7 +28,7 @@ export function Metrics(): JSX.Element {
   const missing = data?.missing ?? []
   return (
     <>
-      <Heading title="Metrics" about="How many questions the swarm answers, and how fast.">
+      <Heading title="Metrics" about="Whether advice helps, and how many questions the swarm answers.">
         <select
           aria-label="Period"
           value={minutes}
@@ -47,6 +47,8 @@ export function Metrics(): JSX.Element {
           No answer from {missing.join(', ')}, so the questions asked there are missing from these figures.
         </p>
       )}
+      <Texts />
+      <h2>Questions</h2>
       {data && <Figures total={data.total} />}
       {data?.total.asked === 0 && <Empty>No questions in this period.</Empty>}
       {data && data.total.asked > 0 && (
@@ -57,6 +59,48 @@ export function Metrics(): JSX.Element {
       )}
       <AllMetrics />
     </>
+  )
+}
+
+const TEXTS: Readonly<Record<string, string>> = {
+  briefing: 'Briefings',
+  change: 'What changed',
+  experiment: 'Suggested experiments',
+  fix: 'Known fixes',
+  guide: 'Guides',
+  page: 'Pages',
+  peers: 'Errors of colleagues',
+  precedent: 'Precedents',
+  verdict: 'Verdicts of tests',
+  way: 'Ways that work',
+}
+
+function Texts(): JSX.Element | null {
+  const texts = useApi<Report>('/v1/report', 60_000).data?.texts.toSorted((a, b) => b.sent - a.sent)
+  if (!texts) return null
+  return (
+    <section aria-label="Advice">
+      <h2>
+        Does it help? <small>Advice to this machine's agents in the last 7 days</small>
+      </h2>
+      {texts.length === 0 ? (
+        <Empty>No agent was told anything.</Empty>
+      ) : (
+        <Table
+          label="Advice by kind"
+          columns={['Kind', ...['Sent', 'Followed', 'Then passed'].map((figure) => ({ figure }))]}
+        >
+          {texts.map(({ followed, kind, sent, succeeded }) => (
+            <tr key={kind}>
+              <td>{TEXTS[kind] ?? kind}</td>
+              {[sent, followed, succeeded].map((count) => (
+                <td class="figure">{count === null ? '–' : number(count)}</td>
+              ))}
+            </tr>
+          ))}
+        </Table>
+      )}
+    </section>
   )
 }
 

@@ -6,7 +6,11 @@ import { api } from '../shared/api.ts'
 import { Inline } from '../shared/markdown.tsx'
 import { Badge, capitalised, Empty, Heading, Problem, Time, useApi, useTask } from '../shared/parts.tsx'
 import type { Item, Reply } from '../shared/types.ts'
+import { confirmed } from '../shared/confirm.tsx'
+import { lazy } from '../shared/lazy.tsx'
+import { route } from '../shared/route.ts'
 import { Exposed } from './exposed.tsx'
+import { addressOf, StateBadges } from './runs.tsx'
 
 type Project = Reply<'GET /v1/projects'>['projects'][number]
 
@@ -26,7 +30,14 @@ export function useProjectNames(): (item: Pick<Item, 'origin' | 'scope'>) => str
     projects.find(({ keys }) => keys.includes(scope?.project ?? origin?.project ?? ''))?.name
 }
 
-export function Projects(): JSX.Element {
+const ProjectPage = lazy(async () => {
+  const { ProjectPage: Page } = await import('./project.tsx')
+  return () => <Page key={route.value.rest[0]} name={route.value.rest[0] ?? ''} />
+})
+
+export const Projects = (): JSX.Element => (route.value.rest.length > 0 ? <ProjectPage /> : <ProjectList />)
+
+function ProjectList(): JSX.Element {
   const { data, error, reload } = useProjects()
   const projects = data?.projects.toSorted((a, b) => a.name.localeCompare(b.name))
   return (
@@ -66,24 +77,20 @@ function ProjectRow({
   const toggle = (event: Event): void => {
     // The switch shows what the node says.
     event.preventDefault()
-    if (
-      !team &&
-      waiting > 0 &&
-      !confirm(
-        `Share ${name}? ${counted(waiting, 'private fix', 'private fixes')} will reach the other nodes at once.`,
-      )
-    )
-      return
-    task.start(() =>
-      api('PUT', '/v1/project', { body: { project: name, decision: team ? 'keep' : 'share' } }).then(onChange),
-    )
+    const question = `Share ${name}? ${counted(waiting, 'private fix', 'private fixes')} will reach the other nodes at once.`
+    task.start(async () => {
+      if (!team && waiting > 0 && !(await confirmed(question, 'Share'))) return
+      await api('PUT', '/v1/project', { body: { project: name, decision: team ? 'keep' : 'share' } }).then(onChange)
+    })
   }
   return (
     <li class={team ? 'good' : ''}>
       {team ? <FolderGit2 /> : <Lock />}
       <div class="entry">
-        <span class="title">{name}</span>{' '}
-        <Badge kind={team ? 'good' : ''}>{team ? 'team project' : 'stays here'}</Badge>
+        <a class="title" href={addressOf(name)}>
+          {name}
+        </a>{' '}
+        <StateBadges name={name} /> <Badge kind="">{team ? 'team project' : 'stays here'}</Badge>
         <p>
           <Inline text={capitalised(why)} />.{' '}
           {waiting > 0 && `${counted(waiting, 'fix', 'fixes')} will be shared if it becomes a team project.`}

@@ -1,3 +1,4 @@
+import { BellOff } from 'lucide-preact'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { counted } from '../../src/common/text.ts'
@@ -7,7 +8,7 @@ import { Inline } from '../shared/markdown.tsx'
 import { Action, capitalised, Empty, Heading, Problem, Tabs, useApi } from '../shared/parts.tsx'
 import { useProjects } from '../projects/projects.tsx'
 import { route } from '../shared/route.ts'
-import type { Item, Reply } from '../shared/types.ts'
+import type { Item, Reply, Report } from '../shared/types.ts'
 import { Week } from './week.tsx'
 
 export function Review(): JSX.Element {
@@ -20,10 +21,11 @@ export function Review(): JSX.Element {
         tabs={[
           ['#/review', 'This week'],
           ['#/review/stale', 'Stale'],
+          ['#/review/quiet', 'Gone quiet'],
           ['#/review/guests', 'From guests'],
         ]}
       />
-      {part === 'guests' ? <Guests /> : part === 'stale' ? <Stale /> : <Week />}
+      {part === 'guests' ? <Guests /> : part === 'stale' ? <Stale /> : part === 'quiet' ? <Quiet /> : <Week />}
     </>
   )
 }
@@ -95,6 +97,29 @@ function StaleIn({ project }: { readonly project: string }): JSX.Element {
         </ul>
       )}
     </section>
+  )
+}
+
+function Quiet(): JSX.Element {
+  const { data, error } = useApi<Report>('/v1/report')
+  return (
+    <>
+      <p class="about">
+        Agents no longer get this advice unasked, because their sessions did not follow it with success.
+      </p>
+      <Problem error={error} />
+      {data?.quiet.length === 0 && <Empty>No advice has gone quiet.</Empty>}
+      <ul class="list">
+        {data?.quiet.map(({ item, title = 'A text without a title' }) => (
+          <li key={item ?? title}>
+            <BellOff />
+            <a class="entry title" href={item && `#/knowledge/${item}`}>
+              <Inline text={title} />
+            </a>
+          </li>
+        ))}
+      </ul>
+    </>
   )
 }
 

@@ -4,7 +4,7 @@ import { useRef, useState } from 'preact/hooks'
 import type { Personality } from '../../src/node/personality/index.ts'
 import { api, hasStatus } from '../shared/api.ts'
 import { Action, Badge, Field, focusOnMount, Problem, submitTo, useApi, useTask } from '../shared/parts.tsx'
-import { mayDiscard } from '../shared/route.ts'
+import { ifDiscarded } from '../shared/route.ts'
 import type { Reply } from '../shared/types.ts'
 
 /** Personalities of the swarm: how answers are worded. */
@@ -75,7 +75,7 @@ export function Personalities(): JSX.Element {
                   type="button"
                   class="small"
                   aria-label={`Edit ${name}`}
-                  onClick={() => name !== edited && mayDiscard() && setEdited(name)}
+                  onClick={() => name !== edited && ifDiscarded(() => setEdited(name))}
                 >
                   Edit
                 </button>

@@ -2,7 +2,7 @@ import { signal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useEffect } from 'preact/hooks'
 import { connection } from './live.ts'
-import { Problem } from './parts.tsx'
+import { Problem, useLoading } from './parts.tsx'
 
 type Screen = () => JSX.Element
 
@@ -23,6 +23,7 @@ export function lazy(load: () => Promise<Screen>): Screen {
   }
   return () => {
     const { error, Loaded } = state.value
+    useLoading(!Loaded && !error)
     useEffect(() => void load().then((screen) => (state.value = { Loaded: screen }), failed), [])
     return Loaded ? <Loaded /> : <Problem error={error} />
   }

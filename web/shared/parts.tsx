@@ -5,6 +5,7 @@ import { useEffect, useId, useRef, useState } from 'preact/hooks'
 import type { Lines } from '../../src/answer/render/words.ts'
 import { ago } from '../../src/common/moment.ts'
 import { api, hasStatus, READ_MS_MAX, session } from './api.ts'
+import { confirmed } from './confirm.tsx'
 import { reconnects } from './live.ts'
 
 /** Components and helpers shared by the screens. */
@@ -63,12 +64,33 @@ export function useApi<Data>(path: string | null, everyMs: number | null = REFRE
     }
   }, [path, everyMs, reloads, isSignedIn, reconnects.value])
   const isOld = state.path !== path
+  useLoading(path !== null && isSignedIn && (isOld || (state.data === undefined && !state.error)))
   return {
     data: isOld ? undefined : state.data,
     error: isOld ? undefined : state.error,
     reload: () => setReloads((count) => count + 1),
   }
 }
+
+const loading = signal(0)
+
+/** Makes the screen show placeholders while something that it needs has not arrived. */
+export function useLoading(isLoading: boolean): void {
+  useEffect(() => {
+    if (!isLoading) return undefined
+    loading.value += 1
+    return () => void (loading.value -= 1)
+  }, [isLoading])
+}
+
+export const Placeholders = (): JSX.Element | null =>
+  loading.value === 0 ? null : (
+    <div class="placeholders" role="progressbar" aria-label="Loading">
+      <i />
+      <i />
+      <i />
+    </div>
+  )
 
 /** Shows an error and the next step. */
 export function Problem({ error }: { readonly error: Error | undefined }): JSX.Element | null {
@@ -143,36 +165,17 @@ export function Action({
   readonly children: ComponentChildren
 }): JSX.Element {
   const { error, isBusy, start } = useTask()
-  const dialog = useRef<HTMLDialogElement>(null)
-  const act = (): void => {
-    dialog.current?.close()
-    start(run)
+  const act = async (): Promise<void> => {
+    if (!confirm || isBusy || (await confirmed(confirm, children, kind.includes('danger') ? 'danger' : 'primary')))
+      start(run)
   }
   return (
     <span class="action">
       {/* A disabled button would lose the keyboard focus. */}
-      <button
-        type="button"
-        class={kind}
-        aria-disabled={isBusy}
-        onClick={singleClick(() => (confirm && !isBusy ? dialog.current?.showModal() : act()))}
-      >
+      <button type="button" class={kind} aria-disabled={isBusy} onClick={singleClick(() => void act())}>
         {children}
       </button>
       <Problem error={error} />
-      {confirm && (
-        <dialog ref={dialog} aria-label={confirm}>
-          <p>{confirm}</p>
-          <div class="row">
-            <button type="button" class={kind.includes('danger') ? 'danger' : 'primary'} onClick={singleClick(act)}>
-              {children}
-            </button>
-            <button type="button" autofocus onClick={singleClick(() => dialog.current?.close())}>
-              Cancel
-            </button>
-          </div>
-        </dialog>
-      )}
     </span>
   )
 }

@@ -1,4 +1,5 @@
 import { computed, signal } from '@preact/signals'
+import { confirmed } from './confirm.tsx'
 
 /** Hash of the URL: a path with parameters, so that every view has a link. */
 const hash = signal(location.hash)
@@ -8,8 +9,12 @@ export const ticket = signal<string | undefined>(undefined)
 
 /** Forms have the attribute `data-unsaved` while they hold changes. */
 const hasUnsaved = (): boolean => document.querySelector('[data-unsaved="true"]') !== null
-/** Returns true if nothing is unsaved, or the user agrees to lose it. */
-export const mayDiscard = (): boolean => !hasUnsaved() || confirm('Discard your unsaved changes?')
+/** Does something that loses unsaved changes, if there are none or the user agrees. */
+export function ifDiscarded(leave: () => unknown): void {
+  if (hasUnsaved())
+    void confirmed('Discard your unsaved changes?', 'Discard', 'danger').then((isAgreed) => isAgreed && leave())
+  else leave()
+}
 addEventListener('beforeunload', (event) => {
   if (hasUnsaved()) event.preventDefault()
 })
@@ -20,8 +25,10 @@ function readHash(): void {
   if (found !== undefined) {
     history.replaceState(null, '', hash.value.startsWith('#/') ? hash.value : '#/')
     ticket.value = found
-  } else if (location.hash !== hash.value && !mayDiscard()) {
+  } else if (location.hash !== hash.value && hasUnsaved()) {
+    const wanted = location.hash
     history.pushState(null, '', hash.value)
+    ifDiscarded(() => location.replace((hash.value = wanted) || '#'))
   }
   hash.value = location.hash
 }

@@ -114,11 +114,14 @@ export interface NodeParts extends Pick<LocalParts, 'clones' | 'readErrors'> {
   readonly proofs: Pick<Proofs, 'background' | 'lastFailed' | 'lastPass' | 'record'>
   readonly folders: Pick<Folders, 'add' | 'confirm' | 'key' | 'list' | 'remove'>
   readonly memory: MemoryPort
-  readonly recorder: Pick<Recorder, 'editing' | 'ended' | 'flaked' | 'obstacles' | 'settled' | 'starting'>
+  readonly recorder: Pick<
+    Recorder,
+    'commandOf' | 'editing' | 'ended' | 'flaked' | 'obstacles' | 'settled' | 'starting'
+  >
   readonly texts: SentTexts
   readonly capture: Pick<Capture, 'keep' | 'recent' | 'teach'>
   readonly precedents: Pick<Precedents, 'elsewhere' | 'facts' | 'here' | 'prepare'>
-  readonly ways: Pick<Ways, 'after' | 'before' | 'briefing'>
+  readonly ways: Pick<Ways, 'after' | 'all' | 'before' | 'briefing'>
   readonly boundary: Pick<
     Boundary,
     | 'failed'

@@ -13,5 +13,5 @@ export {
   withNames,
 } from './observe.ts'
 export { CheckRun, hash, Proof, SharedFacts, Summary } from './run.ts'
-export { Trouble, troublesIn } from './troubles.ts'
+export { BranchCheck, checksIn, Culprit, culpritsIn, Trouble, troublesIn } from './troubles.ts'
 export { flakesIn } from './flakes.ts'

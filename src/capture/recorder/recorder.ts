@@ -6,6 +6,7 @@ import { withoutKeys } from '../../privacy/safety/index.ts'
 import { findMainFolder, findProject, findRoot, readEditState, readHead } from '../../repository/index.ts'
 import { failedTestOf, isRecognised, type Problem, readTests } from '../../resolve/index.ts'
 import {
+  bareCommand,
   briefly,
   type Capture,
   type Captured,
@@ -153,9 +154,17 @@ export class Recorder {
     await Promise.all(this.#open.values().flatMap((one) => (one.root === root ? [one.done] : [])))
   }
 
-  /** Returns the errors without a fix that have stopped many sessions since a time. */
-  obstacles(since: number): readonly Obstacle[] {
-    return obstaclesIn(this.#parts.log.ofSessions(since), this.#parts.captures.fixedErrors())
+  /** Returns the errors without a fix that have stopped many sessions since a time, in all clones or in one. */
+  obstacles(since: number, folder?: string): readonly Obstacle[] {
+    const clone = folder && findMainFolder(findRoot(folder))
+    const commands = this.#parts.log.ofSessions(since).filter((one) => one.clone === (clone ?? one.clone))
+    return obstaclesIn(commands, this.#parts.captures.fixedErrors())
+  }
+
+  /** Returns the command that has this hash. */
+  commandOf(key: string): string | undefined {
+    const [{ command, folder = '' } = {}] = this.#parts.log.lastRuns(key)
+    return command && `${folder && `cd ${folder} && `}${bareCommand({ command, cwd: '/' }).command}`
   }
 
   /** Runs `work` after the earlier work of a checkout. */

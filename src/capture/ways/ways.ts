@@ -103,6 +103,10 @@ export class Ways {
     return [...byForm.values()].flatMap((all) => adviceOf(all.slice(0, 1)) ?? []).slice(0, BRIEFING_MAX)
   }
 
+  async all(cwd: string): Promise<readonly WayAdvice[]> {
+    return (await this.#waysOf(rootOf(cwd))).flatMap((way) => adviceOf([way]) ?? [])
+  }
+
   /** Returns the agreed way for a command whose form has not passed here lately. */
   async before(ran: CommandRun): Promise<WayAdvice | undefined> {
     const root = rootOf(ran.cwd)
