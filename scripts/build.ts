@@ -205,6 +205,11 @@ const { metafile } = await build({
   metafile: true,
   logLevel: 'warning',
 })
+// esbuild refuses the modules of Node.js for a browser, but not its globals. A library may use one after `typeof`.
+for (const file of Object.keys(metafile.outputs)) {
+  const [used] = /\b(process|Buffer)\.\w+(?<!typeof \1.{0,200})/.exec(readFileSync(new URL(file, web), 'utf8')) ?? []
+  if (used) throw new Error(`${basename(file)} of the dashboard uses ${used}, which only Node.js has`)
+}
 const urlOf = (source: string): string => {
   const [file = ''] = Object.entries(metafile.outputs).find(([, { entryPoint }]) => entryPoint === source) ?? []
   return `/dashboard/${basename(file)}`

@@ -1,4 +1,7 @@
-import { type Block, firstChars, ITEM_LIMITS, sha256, textOf } from '../../common/index.ts'
+// The dashboard runs this file too, and a browser has no synchronous SHA-256.
+import { sha256 } from '@noble/hashes/sha2.js'
+import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
+import { type Block, firstChars, ITEM_LIMITS, textOf } from '../../common/index.ts'
 import { asPitfalls, type Context, pointerTo, PREREQUISITES, prerequisitesOf } from './context.ts'
 import { depthOf, type Section, withoutRule } from './page.ts'
 
@@ -109,7 +112,8 @@ function guideOf(name: string, parts: readonly Section[], warnings: readonly str
   if (isTooLong) return undefined
   const title = firstChars(name, ITEM_LIMITS.titleMax)
   // Named by its text: a guide with the same heading on another page must not replace it.
-  const slug = `page-${sha256(JSON.stringify([title, goal, steps, text]).normalize()).slice(0, SLUG_CHARS)}`
+  const hash = sha256(utf8ToBytes(JSON.stringify([title, goal, steps, text]).normalize()))
+  const slug = `page-${bytesToHex(hash).slice(0, SLUG_CHARS)}`
   return { kind: 'guide', title, slug, guide: { ...(goal ? { goal } : {}), steps }, ...(text ? { text } : {}) }
 }
 
