@@ -187,7 +187,12 @@ export const itemsOperations = [
   operation('GET /v1/items/:id', {
     summary: 'Get one item.',
     scope: 'read',
-    answer: ItemReply.extend({ schema: z.literal(1), copies: count, values: Values }),
+    answer: ItemReply.extend({
+      schema: z.literal(1),
+      copies: count,
+      values: Values,
+      edited_copy: itemId.optional().describe('Of a built-in item: the copy that the team has edited.'),
+    }),
     takes: ['If-None-Match'],
     gives: ['ETag'],
     handle: async (call, { ask }) => {

@@ -1,5 +1,14 @@
 import type { Changed, NewItem } from '../../answer/schemas/index.ts'
-import { asShared, type ItemId, leavesOf, nodeId, originId, type Steps, SwarmError } from '../../common/index.ts'
+import {
+  asShared,
+  type ItemId,
+  leavesOf,
+  nodeId,
+  originId,
+  orUndefined,
+  type Steps,
+  SwarmError,
+} from '../../common/index.ts'
 import type { RequestContext } from '../../node/engine/context/index.ts'
 import type { FoundItem } from '../../swarm/router/index.ts'
 import type { Item, StoredRevision } from '../index.ts'
@@ -14,7 +23,7 @@ import {
 } from '../items/index.ts'
 import { deleteItem, type Edit, edited, editItem, type ItemChange } from './edit.ts'
 import { type ItemPage, type ListInput, listItems } from './list.ts'
-import { share } from './share.ts'
+import { idOfShared, share } from './share.ts'
 import { getItem } from './versions.ts'
 
 /* Items that come with the program. They answer like those of the swarm, but are neither stored nor copied. */
@@ -83,9 +92,22 @@ function viewOfBuiltIn(
   )
 }
 
-export function* getAnyItem(node: RequestContext, id: ItemId): ReturnType<typeof getItem> {
+/** Returns the input that copies a built-in item. An edit names no project, so the copy stays here where items are shared by project. */
+const copyOf = ({ scopes, trust }: RequestContext, builtIn: BuiltInItem): NewItem => ({
+  ...asShared({ ...viewOfBuiltIn(builtIn, trust) }),
+  source: 'api',
+  visibility: scopes.visibility === 'project' ? 'private' : undefined,
+})
+
+export function* getAnyItem(
+  node: RequestContext,
+  id: ItemId,
+): Steps<ItemView & { readonly copies: number; readonly edited_copy?: ItemId }> {
   const builtIn = builtInOf(node, id)
-  return (builtIn && viewOfBuiltIn(builtIn, node.trust)) ?? (yield* getItem(node, id))
+  const view = builtIn && viewOfBuiltIn(builtIn, node.trust)
+  if (!view) return yield* getItem(node, id)
+  const copy = orUndefined(() => idOfShared(node, copyOf(node, builtIn)))
+  return copy && node.trust.present(copy)?.deleted === false ? { ...view, edited_copy: copy } : view
 }
 
 /** Lists the items of the swarm, or with `starter` the built-in ones in the order of their files. */
@@ -145,9 +167,7 @@ export function* editAnyItem(node: RequestContext, input: Edit): Steps<Changed> 
       `${input.id} is built in, so its version is ${NO_VERSION}, not ${expected}`,
       'To change an edited copy, use the id of the copy.',
     )
-  // An edit names no project, so the copy stays here where items are shared by project.
-  const visibility = node.scopes.visibility === 'project' ? 'private' : undefined
-  const copy = { ...asShared({ ...viewOfBuiltIn(builtIn, node.trust) }), source, agent, visibility } as NewItem
+  const copy = { ...copyOf(node, builtIn), source, agent }
   // An import without a date replaces nothing: `kept` says that a copy was edited or deleted.
   const { id, kept } = yield* share(node, { ...copy, imported: { restore: false } })
   const hasCopy = kept && node.trust.present(id)?.deleted === false

@@ -76,7 +76,13 @@ const FIXED: Readonly<Record<string, string>> = {
 }
 
 /** edited returns the redacted item with a JSON merge patch applied. Throws if the result is not a valid item. */
-export function edited(old: Item, patch: Fields, by: ReturnType<typeof editingOf>, isSameSolution = false) {
+export function edited(
+  old: Item,
+  patch: Fields,
+  by: ReturnType<typeof editingOf>,
+  isSameSolution = false,
+  complete = withDerivedTexts,
+) {
   checkFields(old, patch)
   const { error, ...rest } = patch
   const clean = redactDeep(plainDeep(rest))
@@ -96,14 +102,19 @@ export function edited(old: Item, patch: Fields, by: ReturnType<typeof editingOf
     at: by.at,
     ...(old.provenance.section_key ? { section_key: old.provenance.section_key } : {}),
   }
-  const given = withEditedQuotes(old, checkedItem(normalised({ ...value, provenance })).item)
-  // A title that only repeats the old error would keep what the user removed from it.
-  const isDerived = old.error !== undefined && given.title === titleFrom(old.error)
-  const item = isDerived && given.error ? { ...given, title: titleFrom(given.error) || given.title } : given
+  const item = complete(old, checkedItem(normalised({ ...value, provenance })).item)
   return {
     ...checkedItem(withRisks(withSolutionId(old, item, isSameSolution))),
     redacted: summed([...clean.found, ...read.found, ...found]),
   }
+}
+
+/** Returns an edited item whose unedited texts follow its new commands and error. */
+function withDerivedTexts(old: Item, next: Item): Item {
+  const given = withEditedQuotes(old, next)
+  // A title that only repeats the old error would keep what the user removed from it.
+  const isDerived = old.error !== undefined && given.title === titleFrom(old.error)
+  return isDerived && given.error ? { ...given, title: titleFrom(given.error) || given.title } : given
 }
 
 /** Throws when a patch changes a fixed field, or names one that the item cannot have. */
@@ -370,7 +381,8 @@ function textOf(
     )
   const { scope: _scope, ...rest } = old
   const scoped = now ? { ...rest, ...(now.scope ? { scope: now.scope } : {}) } : old
-  return edited(scoped, patch, editingOf(node, input))
+  // In a merge the user has chosen each part, also those that the patch leaves as they are.
+  return edited(scoped, patch, editingOf(node, input), false, (_old, next) => next)
 }
 
 /** liveItem returns the item in a version. Throws for a deletion, and for a version that this release cannot read. */

@@ -124,6 +124,9 @@ function checkAdvice(input: NewItem): void {
     )
 }
 
+/** Returns the id that an item gets when it is shared. */
+export const idOfShared = (node: RequestContext, input: NewItem): ItemId => contributionOf(node, input).id
+
 function contributionOf({ clock, name, scopes }: RequestContext, input: NewItem) {
   checkAdvice(input)
   const { imported } = input
