@@ -1,6 +1,6 @@
 import { GitCommitHorizontal, ThumbsDown, ThumbsUp } from 'lucide-preact'
 import type { ComponentChildren, JSX } from 'preact'
-import { useState } from 'preact/hooks'
+import { useEffect, useState } from 'preact/hooks'
 import * as say from '../../src/answer/render/words.ts'
 import { api } from '../shared/api.ts'
 import { OtherVersions, Warnings } from '../knowledge/item-text.tsx'
@@ -18,6 +18,7 @@ export function FoundCard({
 }: Pick<Answer, 'nodes' | 'receipt'> & { readonly found: Found; readonly children: ComponentChildren }): JSX.Element {
   // A new answer could leave out the item that was just reported on, so only its evidence is renewed.
   const [reported, setReported] = useState<Pick<Fix, 'doubt' | 'evidence'>>()
+  useEffect(() => setReported(undefined), [receipt])
   const renew = async (): Promise<void> => {
     const { evidence, failed } = (await api<Reply<'GET /v1/items/:id'>>('GET', `/v1/items/${given.id}`)).trust
     setReported({ evidence, doubt: failed ? 'failed' : given.doubt === 'guest' ? 'guest' : undefined })
@@ -69,7 +70,7 @@ export function FoundCard({
       )}
       {origin?.changes && <pre>{origin.changes}</pre>}
       <footer>
-        {!file && <Outcome found={found} receipt={receipt} onChange={renew} />}
+        {!file && <Outcome key={receipt} found={found} receipt={receipt} onChange={renew} />}
         <details>
           <summary>Why it matched</summary>
           <Paragraphs
@@ -92,7 +93,9 @@ function Outcome({
   onChange,
   receipt,
 }: Pick<Answer, 'receipt'> & { readonly found: Found; readonly onChange: () => Promise<void> }): JSX.Element {
-  const path = `/v1/items/${id}/outcome`
+  // The receipt names the version that is shown, which a colleague may have edited since.
+  const shown = !starter && receipt ? { receipt } : undefined
+  const path = `/v1/items/${id}/outcome?${new URLSearchParams(shown)}`
   const { data, reload } = useApi<Reply<'GET /v1/items/:id/outcome'>>(path, null)
   const [note, setNote] = useState<string>()
   const send = (method: string, to: string, body?: object) => async (): Promise<void> => {
@@ -100,8 +103,7 @@ function Outcome({
     reload()
     await onChange()
   }
-  const report = (result: string) =>
-    send('POST', '/v1/outcomes', { item: id, result, ...(!starter && receipt && { receipt }) })
+  const report = (result: string) => send('POST', '/v1/outcomes', { item: id, result, ...shown })
   // A possible match may still be right for its own problem.
   const failure = band === 'similar' && !general ? 'inapplicable' : 'failed'
   return (

@@ -55,6 +55,11 @@ export const OutcomeBody = z
     path: ['receipt'],
   })
 
+/** Other parameters are ignored here too. */
+const ShownQuery = z.object({
+  receipt: OutcomeBody.shape.receipt.describe('For the version that this answer showed. Default: the current one.'),
+})
+
 const withdrawal = {
   id: z.string().nullable(),
   author: Author,
@@ -134,14 +139,16 @@ export const trustOperations = [
   operation('GET /v1/items/:id/outcome', {
     summary: "Get the last outcome that this node's owner reported for an item.",
     scope: 'admin',
+    query: ShownQuery,
     answer: OwnOutcome.shape,
-    handle: ({ params }, { ask }) => ask('own-outcome', readItemId(params.id)),
+    handle: ({ params, query }, { ask }) => ask('own-outcome', { ...query, item: readItemId(params.id) }),
   }),
   operation('DELETE /v1/items/:id/outcome', {
     summary: 'Take that outcome back, and get the one before.',
     scope: 'admin',
+    query: ShownQuery,
     answer: OwnOutcome.shape,
-    handle: ({ params }, { ask }) => ask('undo-outcome', readItemId(params.id)),
+    handle: ({ params, query }, { ask }) => ask('undo-outcome', { ...query, item: readItemId(params.id) }),
   }),
   operation('GET /v1/purges', {
     summary: 'List withdrawals.',

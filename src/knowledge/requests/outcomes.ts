@@ -1,6 +1,7 @@
 import type { ItemTrust, OwnOutcome, Reported } from '../../answer/schemas/index.ts'
 import {
   badInput,
+  HOUR_MS,
   isItemId,
   isPrivateOrigin,
   type ItemId,
@@ -36,7 +37,7 @@ import {
   trustOf,
   visibilityOf,
 } from '../items/index.ts'
-import { claimId, inReview, REPORTS_PER_HOUR, type Written } from '../trust/index.ts'
+import { claimId, compare, inReview, REPORTS_PER_HOUR, type Written } from '../trust/index.ts'
 import { missingItem } from './versions.ts'
 
 /* Records about items and authors: outcomes, and decisions about guests and their items. */
@@ -103,7 +104,8 @@ export function* reportOutcome(node: RequestContext, input: OutcomeInput): Steps
     project: projects[0] && projectChecksum(projects[0], item),
     ...(error && input.folded && !anonymous ? yield* foldFields(node, input.folded) : {}),
   }
-  const id = yield* writeRecord(node, record, input.isPrivate ? { isPrivate: true } : {})
+  const id =
+    repeatedBy(node, record, input) ?? (yield* writeRecord(node, record, input.isPrivate ? { isPrivate: true } : {}))
   const isCounted = trust.ledger.outcomes
     .of(item)
     .get(node.self)
@@ -113,6 +115,7 @@ export function* reportOutcome(node: RequestContext, input: OutcomeInput): Steps
     item,
     result,
     trust: trustOf(isBuiltIn ? builtInVerdict(item, trust) : trust.verdict(item, inProject(item, known, projects))),
+    ...(solution !== trust.solutionOf(item) && { note: EDITED_SINCE }),
     ...(isForOther && { note: ONLY_POSSIBLE }),
     ...(!isCounted && { note: TOO_MANY }),
   }
@@ -133,21 +136,44 @@ function errorToRecord(
   return mayName ? MetRecord.safeParse(met).data : undefined
 }
 
-const lastReport = ({ self, trust }: RequestContext, item: ItemId) =>
-  trust.ledger.outcomes
-    .of(item)
-    .get(self)
-    ?.findLast(({ anonymous, folded, solution }) => !anonymous && !folded && solution === trust.solutionOf(item))
+/** Returns the id of the newest report on an item, if the owner only says the same again within an hour. */
+function repeatedBy({ self, trust }: RequestContext, record: Outcome, input: OutcomeInput): RecordId | undefined {
+  if (record.verified || record.agent || record.env || record.folded || record.principal !== 'owner') return undefined
+  const last = [...trust.ledger.outcomes.of(record.item, Infinity).values()].flat().sort(compare).at(-1)
+  if (last?.node !== self || last.anonymous || last.folded || trust.now - last.at >= HOUR_MS) return undefined
+  const isSame = (['met', 'note', 'project', 'question', 'result', 'solution'] as const).every(
+    (field) => JSON.stringify(last[field]) === JSON.stringify(record[field]),
+  )
+  // A report on a private item has stayed here, so it is repeated once the item is shared.
+  const claim = trust.present(record.item)
+  const isPrivate = input.isPrivate === true || (claim !== undefined && isPrivateOrigin(claim.origin))
+  return isSame && isPrivateOrigin(last.origin) === isPrivate ? last.id : undefined
+}
 
-/** Returns the last outcome that this node's owner has reported for an item's present solution. */
-export function ownOutcome(node: RequestContext, item: ItemId): OwnOutcome {
-  const last = lastReport(node, item)
+/** An item's solution as an answer showed it; without a receipt, the present one. */
+interface ShownItem {
+  readonly item: ItemId
+  readonly receipt?: string | undefined
+}
+
+function lastReport(node: RequestContext, { item, receipt }: ShownItem) {
+  const tried = triedItem(node, { of: receipt ?? item, item })
+  return node.trust.ledger.outcomes
+    .of(item, Infinity)
+    .get(node.self)
+    ?.findLast(({ anonymous, folded, solution }) => !anonymous && !folded && solution === tried.solution)
+}
+
+/** Returns the last outcome that this node's owner has reported for a solution. */
+export function ownOutcome(node: RequestContext, shown: ShownItem): OwnOutcome {
+  const last = lastReport(node, shown)
   return { outcome: last ? { result: last.result, at: last.at } : null }
 }
 
 /** Takes back that outcome. Releases that know no `undoes` read the record as a correction of the same day. */
-export function* undoOutcome(node: RequestContext, item: ItemId): Steps<OwnOutcome> {
-  const last = lastReport(node, item)
+export function* undoOutcome(node: RequestContext, shown: ShownItem): Steps<OwnOutcome> {
+  const { item } = shown
+  const last = lastReport(node, shown)
   if (!last)
     throw new SwarmError(
       'SWARM_NOT_FOUND',
@@ -157,7 +183,7 @@ export function* undoOutcome(node: RequestContext, item: ItemId): Steps<OwnOutco
   const { id: undoes, origin, project, solution } = last
   const record = { v: 1, kind: 'outcome', result: 'inapplicable', verified: false, principal: 'owner' } as const
   yield* writeRecord(node, { ...record, item, project, solution, undoes }, { isPrivate: isPrivateOrigin(origin) })
-  return ownOutcome(node, item)
+  return ownOutcome(node, shown)
 }
 
 function* foldFields(node: RequestContext, item: ItemId): Steps<Pick<Outcome, 'folded' | 'folded_version'>> {
@@ -167,6 +193,8 @@ function* foldFields(node: RequestContext, item: ItemId): Steps<Pick<Outcome, 'f
 }
 
 const ONLY_POSSIBLE = 'it was only a possible match, so the failure does not count against it for its own problem'
+
+const EDITED_SINCE = 'it was edited after this answer, so the report counts for the version that was shown'
 
 const TOO_MANY = `only ${REPORTS_PER_HOUR} reports on an item count in one hour, and this is a further one`
 
@@ -183,7 +211,10 @@ interface Tried {
   readonly project?: string | undefined
 }
 
-function triedItem({ trust }: RequestContext, { error, folded, item, of }: OutcomeInput): Tried {
+function triedItem(
+  { trust }: RequestContext,
+  { error, folded, item, of }: Pick<OutcomeInput, 'error' | 'folded' | 'item' | 'of'>,
+): Tried {
   const problem = error === undefined ? undefined : problemOf({ text: error })
   const given = problem && sampleOf(problem)
   // The last lines of an output do not say what the item helped against, but the outcome counts.
@@ -207,7 +238,7 @@ function triedItem({ trust }: RequestContext, { error, folded, item, of }: Outco
     return {
       item: named,
       met: given ?? shown.met,
-      solution: shown.solutions?.[shown.items.indexOf(named)],
+      solution: shown.solutions?.[shown.items.indexOf(named)] || undefined,
       isPossible: shown.possible?.includes(named),
       question: shown.question,
       project: shown.project,

@@ -51,6 +51,8 @@ export interface Report extends Position {
 
 /** Reports that count per owner, item and hour; more are mere repetition. */
 export const REPORTS_PER_HOUR = 5
+/** Reports that are kept per node, item and hour: the next one counts when an earlier one is taken back. */
+const KEPT_PER_HOUR = 4 * REPORTS_PER_HOUR
 /** Most recent hours with reports that are kept per node and item. */
 const HOURS_MAX = 32
 
@@ -74,8 +76,8 @@ export class OutcomeBook {
     const same = held.find(({ id }) => id === report.id)
     const kept = same && compare(same, report) <= 0 ? same : report
     const all = [...others, kept].sort(compare)
-    const newest = hour === FOLDS ? MET_MAX : HOURS_MAX * REPORTS_PER_HOUR
-    hours.set(hour, hour < UNDOS ? all.slice(0, REPORTS_PER_HOUR) : all.slice(-newest))
+    const newest = hour === FOLDS ? MET_MAX : HOURS_MAX * KEPT_PER_HOUR
+    hours.set(hour, hour < UNDOS ? all.slice(0, KEPT_PER_HOUR) : all.slice(-newest))
     // Removes whole hours, the oldest first, so that the rest does not depend on the order of arrival.
     if (hours.size > HOURS_MAX) hours.delete(Math.min(...hours.keys()))
   }
@@ -89,13 +91,17 @@ export class OutcomeBook {
     return this.#items.get(item)?.size ?? 0
   }
 
-  /** By node, ascending in time, without those that were taken back. */
-  of(item: ItemId): ReadonlyMap<NodeId, readonly Report[]> {
+  /** By node, ascending in time, without those that were taken back, and then the first `perHour` of each hour. */
+  of(item: ItemId, perHour = REPORTS_PER_HOUR): ReadonlyMap<NodeId, readonly Report[]> {
     const nodes = this.#items.get(item)
     if (!nodes) return new Map()
     const standing = (hours: Hours): readonly Report[] => {
       const undone = hours.get(UNDOS)?.map(({ undoes }) => undoes) ?? []
-      return [...hours.values()].flat().filter(({ id, undoes }) => !undoes && !undone.includes(id))
+      return [...hours].flatMap(([hour, reports]) =>
+        reports
+          .filter(({ id, undoes }) => !undoes && !undone.includes(id))
+          .slice(0, hour < UNDOS ? perHour : Infinity),
+      )
     }
     return new Map([...nodes].map(([node, hours]) => [node, standing(hours).toSorted(compare)]))
   }

@@ -119,16 +119,40 @@ test('outcomes of a built-in fix are its evidence, and agents are told only of a
 
 test('each outcome can be taken back, also past the limit of an hour', async () => {
   const ask = nodeWithBuiltIns()
-  const { id } = await ask('share', { error: PORT, action: 'Stop the proxy', source })
-  const report = (result: 'failed' | 'worked') => ask('outcome', { of: id, result, verified: false })
-  for (const result of ['worked', 'worked', 'worked', 'worked', 'failed'] as const)
+  const { id: item } = await ask('share', { error: PORT, action: 'Stop the proxy', source })
+  const report = (result: 'failed' | 'worked') => ask('outcome', { of: item, result, verified: false })
+  for (const result of ['worked', 'failed', 'worked', 'failed', 'worked'] as const)
     assert.equal((await report(result)).note, undefined)
-  assert.match((await report('worked')).note ?? '', /only 5 reports/)
-  assert.equal((await ask('own-outcome', id)).outcome?.result, 'failed')
-  assert.equal((await ask('undo-outcome', id)).outcome?.result, 'worked')
-  for (let left = 4; left > 0; left--) await ask('undo-outcome', id)
-  assert.partialDeepStrictEqual((await ask('get', id)).trust.evidence, { text: null, tried: 0, inapplicable: 0 })
-  await assert.rejects(ask('undo-outcome', id), /has reported no outcome/)
+  assert.match((await report('failed')).note ?? '', /only 5 reports/)
+  assert.equal((await ask('undo-outcome', { item })).outcome?.result, 'worked')
+  for (let left = 5; left > 0; left--) await ask('undo-outcome', { item })
+  assert.partialDeepStrictEqual((await ask('get', item)).trust.evidence, { text: null, tried: 0, inapplicable: 0 })
+  await assert.rejects(ask('undo-outcome', { item }), /has reported no outcome/)
+  assert.partialDeepStrictEqual(await report('worked'), { trust: { evidence: { tried: 1 } } })
+})
+
+test('a repeated report is one report, and counts for the version that its answer showed', async () => {
+  const ask = nodeWithBuiltIns()
+  const { id: item } = await ask('share', { error: PORT, action: 'Stop the proxy', source })
+  const receipt = (await ask('resolve', { text: PORT })).receipt ?? assert.fail()
+  await ask('edit', { id: item, patch: { solution: { action: 'Choose another port' } }, source })
+  const report = () => ask('outcome', { of: receipt, item, result: 'worked', verified: false })
+  const first = await report()
+  assert.match(first.note ?? '', /for the version that was shown/)
+  assert.equal((await report()).id, first.id)
+  assert.equal((await ask('own-outcome', { item })).outcome, null)
+  assert.equal((await ask('own-outcome', { item, receipt })).outcome?.result, 'worked')
+  assert.equal((await ask('undo-outcome', { item, receipt })).outcome, null)
+})
+
+test('a built-in fix names its edited copy, until that is deleted', async () => {
+  const ask = nodeWithBuiltIns()
+  const copyId = async () => (await ask('get', BUILT_IN.id)).edited_copy
+  assert.equal(await copyId(), undefined)
+  const { id } = await ask('edit', { id: BUILT_IN.id, patch: { title: 'Ours' }, source })
+  assert.equal(await copyId(), id)
+  await ask('delete', { id, source })
+  assert.equal(await copyId(), undefined)
 })
 
 test('built-in fixes are listed apart, by their texts', async () => {
