@@ -49,8 +49,16 @@ test('dashboard: reviewing, finding and writing knowledge', { skip: whyNoBrowser
     assert.deepEqual(await barriersOf(page), [])
     for (const key of 'jyrn') await page.keyboard.press(key)
     await page.getByRole('button', { name: 'Only its project' }).press('Enter')
-    await page.keyboard.press('x')
-    await page.getByRole('dialog').getByRole('button', { name: 'Erase' }).press('Enter')
+    const erase = async (): Promise<void> => {
+      await page.keyboard.press('x')
+      await page.getByRole('dialog').getByRole('button', { name: 'Erase' }).press('Enter')
+    }
+    // A fix that was changed meanwhile is shown before it can be erased.
+    await home.cli(['knowledge', 'edit', order[3] ?? '', '--cause', 'A later insight'])
+    await erase()
+    await page.getByText('A later insight').waitFor()
+    await page.getByText('Check its current version').waitFor()
+    await erase()
     await page.getByText('0 fixes to review').waitFor()
     const state = async () => {
       const items = await week()

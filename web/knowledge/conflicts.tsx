@@ -3,6 +3,7 @@ import { useEffect, useState } from 'preact/hooks'
 import type { Fields } from '../../src/common/json.ts'
 import { api } from '../shared/api.ts'
 import { Marked } from './differences.tsx'
+import { PROPOSAL } from './item-changes.ts'
 import { editable, partsOf, patchBetween, textOf, valueAt, withValue } from './item-parts.ts'
 import { VersionOrigin, Warnings } from './item-text.tsx'
 import { Action, Badge, Empty, Paragraphs, Problem, useApi } from '../shared/parts.tsx'
@@ -15,16 +16,24 @@ export function Conflicts({ onResolved }: { readonly onResolved: () => void }): 
     `/v1/conflicts?${new URLSearchParams(cursor === null ? {} : { cursor })}`,
   )
   // A guest's choice replaces its earlier proposal, and with it the button that could show an error.
-  const [proposal, setProposal] = useState<string>()
+  const [last, setLast] = useState<Changed>()
   const settled = (merged: Changed): void => {
-    setProposal(merged.counts ? undefined : `Not resolved yet: ${merged.note}`)
+    setLast(merged)
     reload()
     onResolved()
   }
   return (
     <>
       <Problem error={error} />
-      <Paragraphs kind="notice warn" lines={[proposal]} />
+      <div role="status">
+        {last?.counts ? (
+          <p class="notice good">
+            The conflict is resolved. <a href={`#/knowledge/${last.id}`}>Open the item</a>
+          </p>
+        ) : (
+          <Paragraphs kind="notice warn" lines={[last && `Not resolved yet: ${PROPOSAL}`]} />
+        )}
+      </div>
       {data?.conflicts.length === 0 && (
         <Empty>No conflicts{cursor === null && !data.next ? '' : ' on this page'}.</Empty>
       )}
@@ -52,13 +61,24 @@ interface Texts {
   readonly base: Item | null
 }
 
+/** Returns the newest version from which all sides descend. It may be one of them, as for a guest's proposal. */
+async function commonVersion(id: string, sides: readonly Version[]): Promise<string | undefined> {
+  const { versions } = await api<Reply<'GET /v1/items/:id/versions'>>('GET', `/v1/items/${id}/versions`)
+  const lines = sides.map(({ version }) => new Set([version]))
+  // The list has each version before those that it replaced.
+  for (const { follows, version } of versions) {
+    if (lines.every((line) => line.has(version))) return version
+    for (const line of lines) if (line.has(version)) for (const parent of follows) line.add(parent)
+  }
+  return undefined
+}
+
 async function textsOf(id: string, versions: readonly Version[]): Promise<Texts> {
   const read = async (version: string): Promise<Item | null> =>
     (await api<{ readonly item: Item | null }>('GET', `/v1/items/${id}/versions/${version}`)).item
-  const shared = versions[0]?.follows.find((one) => versions.every(({ follows }) => follows.includes(one)))
   const [items, base] = await Promise.all([
     Promise.all(versions.map(({ version }) => read(version))),
-    shared ? read(shared).catch(() => null) : null,
+    commonVersion(id, versions).then((common) => (common ? read(common) : null)),
   ])
   return { items, base }
 }

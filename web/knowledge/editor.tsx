@@ -1,17 +1,17 @@
 import type { ComponentChildren, JSX } from 'preact'
-import { useState } from 'preact/hooks'
+import { useEffect, useState } from 'preact/hooks'
 import { asShared } from '../../src/common/item-json.ts'
 import type { Fields } from '../../src/common/json.ts'
-import { api, hasStatus } from '../shared/api.ts'
+import { api, ApiError, hasStatus, type Refused } from '../shared/api.ts'
 import { Differences } from './differences.tsx'
 import { type Draft, draft } from './draft.ts'
 import { noteChange, notes, redactedLines, undelete } from './item-changes.ts'
-import { editable, partsOf, patchBetween, withValue } from './item-parts.ts'
+import { editable, type Part, partsOf, patchBetween, withValue } from './item-parts.ts'
 import { isBuiltIn } from './item-text.tsx'
 import { kindOf } from './kinds.ts'
-import { PartFields } from './part-fields.tsx'
-import { Action, Field, Heading, Problem, submitTo, useApi, useTask } from '../shared/parts.tsx'
-import { useProjects } from '../projects/projects.tsx'
+import { PartFields, refusedAt } from './part-fields.tsx'
+import { Action, capitalised, Field, Heading, Problem, submitTo, useApi, useTask } from '../shared/parts.tsx'
+import { useProjectNames, useProjects } from '../projects/projects.tsx'
 import { go, lastList } from '../shared/route.ts'
 import type { Changed, Item, Reply } from '../shared/types.ts'
 
@@ -29,15 +29,45 @@ function openSaved(id: string): void {
   go(`/knowledge/${id}`)
 }
 
+const refusedIn = (error: Error | undefined): readonly Refused[] => (error instanceof ApiError ? error.refused : [])
+
+/** The refusal of a new item that differs from a known one only in details. */
+class Exists extends Error {
+  id = ''
+}
+
+/** Says why a form was not saved, and moves the focus to the refused field. */
+function NotSaved({
+  error,
+  parts,
+}: {
+  readonly error: Error | undefined
+  readonly parts: readonly Part[]
+}): JSX.Element {
+  useEffect(() => document.querySelector<HTMLElement>('.editor [aria-invalid="true"]')?.focus(), [error])
+  if (error instanceof Exists)
+    return (
+      <p class="notice bad" role="alert">
+        This item exists already, with other details. <a href={`#/knowledge/${error.id}/edit`}>Edit that one</a>, or
+        change the remedy.
+      </p>
+    )
+  if (!(error instanceof ApiError) || ![400, 409, 413].includes(error.status)) return <Problem error={error} />
+  const isMarked = parts.some(({ path }) => refusedAt(error.refused, path).length > 0)
+  const why = isMarked ? 'correct the marked field' : (error.refused[0]?.detail ?? error.reason)
+  return <Problem error={new Error(`Not saved. ${capitalised(why).replace(/\.?$/, '.')}`)} />
+}
+
+/** Returns the fields of a request for a choice of `Audience`. A project is named by its address, which has a slash. */
+const audienceOf = (choice: string): Fields =>
+  choice.includes('/') ? { visibility: 'project', project: choice } : { visibility: choice }
+
 async function share(item: Fields, audience: Fields): Promise<void> {
   const shared = await api<Reply<'POST /v1/items'>>('POST', '/v1/items', {
     body: { ...asShared({ ...item, provenance: {} }), ...audience },
   })
   const { duplicate, id, unsaved, updated } = shared
-  if (unsaved?.length)
-    throw new Error(
-      `This item exists already, as ${id}, with another ${unsaved.join(' and ')}. Edit that one, or change the remedy.`,
-    )
+  if (unsaved?.length) throw Object.assign(new Exists('This item exists already, with other details.'), { id })
   const known = duplicate
     ? 'this item existed already'
     : updated && 'an item with this name existed, and has your text now; its earlier version is below'
@@ -53,9 +83,7 @@ export function NewItem(): JSX.Element {
   const [required, usual] = FORMS[kind]
   const value = typed[kind] ?? withValue({ kind }, required[0] ?? '', about)
   const task = useTask()
-  const save = submitTo(task, ({ audience = '' }) =>
-    share(value, audience.includes('/') ? { visibility: 'project', project: audience } : { visibility: audience }),
-  )
+  const save = submitTo(task, ({ audience = '' }) => share(value, audienceOf(audience)))
   return (
     <>
       <Heading title={`New ${kindOf(kind)[0].toLowerCase()}`} />
@@ -75,13 +103,14 @@ export function NewItem(): JSX.Element {
         <PartFields
           key={kind}
           parts={partsOf({ kind })}
+          refused={refusedIn(task.error)}
           required={required}
           usual={[...required, ...usual]}
           value={value}
           onChange={(next) => setTyped({ ...typed, [kind]: next })}
         />
         <Audience />
-        <Problem error={task.error} />
+        <NotSaved error={task.error} parts={partsOf({ kind })} />
         <Buttons isBusy={task.isBusy} back={lastList.value}>
           Save
         </Buttons>
@@ -90,8 +119,21 @@ export function NewItem(): JSX.Element {
   )
 }
 
-/** Chooses who gets a new item, beginning with the node's setting. A project is named by its address, which has a slash. */
-function Audience(): JSX.Element | null {
+export const OTHER_PROJECT = 'Only a project that this machine does not have'
+
+/**
+ * Chooses who gets an item. A new one begins with the node's setting. A shared one cannot become private here, because
+ * that erases it on the other nodes.
+ */
+function Audience({
+  item,
+  onChange,
+}: {
+  readonly item?: Item
+  readonly onChange?: (choice: string) => void
+}): JSX.Element {
+  const nameOf = useProjectNames()
+  const current = item && (item.scope?.project ? (nameOf(item) ?? 'project') : (item.scope?.visibility ?? 'swarm'))
   const projects = useProjects().data?.projects.filter(({ keys }) => keys.length > 0)
   const settings = useApi<Reply<'GET /v1/config'>>('/v1/config', null).data?.settings
   const [chosen, setChosen] = useState<string>()
@@ -103,8 +145,8 @@ function Audience(): JSX.Element | null {
           {...control}
           name="audience"
           required
-          value={chosen ?? (usual === 'swarm' || usual === 'private' ? usual : '')}
-          onChange={({ currentTarget }) => setChosen(currentTarget.value)}
+          value={chosen ?? current ?? (usual === 'swarm' || usual === 'private' ? usual : '')}
+          onChange={({ currentTarget }) => (setChosen(currentTarget.value), onChange?.(currentTarget.value))}
         >
           <option value="" hidden>
             Choose …
@@ -115,7 +157,8 @@ function Audience(): JSX.Element | null {
               Only the project {name}
             </option>
           ))}
-          <option value="private">Only this machine</option>
+          {current === 'project' && <option value="project">{OTHER_PROJECT}</option>}
+          {(!item || current === 'private') && <option value="private">Only this machine</option>}
         </select>
       )}
     </Field>
@@ -156,22 +199,29 @@ export function EditItem({
   const [value, setValue] = useState(before)
   const task = useTask()
   const hasChanged = latest !== undefined && latest.version !== item.version
+  const [audience, setAudience] = useState<string>()
   const [isWarned, setWarned] = useState(false)
   // Only the changed fields are sent, so that those of another edit stay.
-  const patch = async (version: string | undefined): Promise<void> => {
+  const patch = async (target: Pick<Item, 'id' | 'version'>): Promise<void> => {
     const whole =
       kind === 'guide' && value['guide']
         ? withValue(value, 'guide.goal', (value['guide'] as Fields)['goal'] ?? value['title'])
         : value
-    const changed = await api<Changed>('PATCH', `/v1/items/${id}`, {
+    const changed = await api<Changed>('PATCH', `/v1/items/${target.id}`, {
       body: patchBetween(before, whole),
-      headers: { 'if-match': `"${version}"` },
+      headers: { 'if-match': `"${target.version}"` },
     })
+    // The text is saved first, so that new readers never get what the edit has removed.
+    if (changed.counts && audience && (audience === 'swarm' || audience.includes('/')))
+      await api('POST', `/v1/items/${changed.id}/publish`, {
+        body: audienceOf(audience),
+        headers: { 'if-match': `"${changed.version}"` },
+      })
     noteChange(changed, item)
     openSaved(changed.id)
   }
   const save = submitTo(task, () =>
-    patch(isWarned && latest ? latest.version : item.version)
+    patch(isWarned && latest ? latest : item)
       .catch((error: unknown) => {
         setWarned(hasStatus(error, 409))
         throw error
@@ -180,13 +230,25 @@ export function EditItem({
   )
   const needed = { fix: ['solution.action'], qa: ['qa.question', 'qa.response'] }[kind] ?? []
   return (
-    <form class="card editor" onSubmit={save} data-unsaved={value !== before} aria-label="Edit the item">
-      <PartFields parts={partsOf(before)} required={['title', ...needed]} value={value} onChange={setValue} />
+    <form
+      class="card editor"
+      onSubmit={save}
+      data-unsaved={value !== before || audience !== undefined}
+      aria-label="Edit the item"
+    >
+      <PartFields
+        parts={partsOf(before)}
+        refused={refusedIn(task.error)}
+        required={['title', ...needed]}
+        value={value}
+        onChange={setValue}
+      />
+      {!isBuiltIn(item) && <Audience item={latest ?? item} onChange={setAudience} />}
       {!latest ? (
         <div class="notice warn" role="alert">
           This item was deleted while you were editing it.
           <div class="row">
-            <Action kind="primary" run={async () => patch((await undelete(id)).version).finally(reload)}>
+            <Action kind="primary" run={async () => patch(await undelete(id)).finally(reload)}>
               Restore it with my changes
             </Action>
             <Action run={() => share({ ...value, origin: undefined }, { visibility: 'private' })}>
@@ -196,16 +258,14 @@ export function EditItem({
         </div>
       ) : (
         <>
-          {hasChanged ? (
+          {hasChanged && (
             <div class="notice warn" role="alert">
               This item was changed while you were editing it.{' '}
               {isWarned && 'Save again to apply your changes to the new version.'}
               <Differences before={before} after={editable(latest)} />
             </div>
-          ) : (
-            <Problem error={task.error} />
           )}
-          {hasChanged && !hasStatus(task.error, 409) && <Problem error={task.error} />}
+          {!(hasChanged && hasStatus(task.error, 409)) && <NotSaved error={task.error} parts={partsOf(before)} />}
           <Buttons isBusy={task.isBusy} back={`#/knowledge/${id}`}>
             {isBuiltIn(item)
               ? "Save as the team's version"

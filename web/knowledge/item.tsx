@@ -4,7 +4,7 @@ import { useEffect, useRef, useState } from 'preact/hooks'
 import { commitText } from '../../src/answer/render/words.ts'
 import { api, hasStatus } from '../shared/api.ts'
 import { Differences } from './differences.tsx'
-import { EditItem } from './editor.tsx'
+import { EditItem, OTHER_PROJECT } from './editor.tsx'
 import { noteChange, notes, restore } from './item-changes.ts'
 import { editable } from './item-parts.ts'
 import { isBuiltIn, ItemText, OtherVersions, VersionOrigin } from './item-text.tsx'
@@ -20,11 +20,15 @@ const AUDIENCES: Readonly<Record<string, string>> = {
   private: 'Only this machine',
 }
 
-/** Shows the form of an item. It stays when the item is deleted meanwhile. */
+/** Shows the form of an item, or of the team's copy of a built-in one. It stays when the item is deleted meanwhile. */
 export function EditPage({ id }: { readonly id: string }): JSX.Element {
-  const { data, error, reload } = useApi<Item>(`/v1/items/${encodeURIComponent(id)}`)
-  const first = useRef(data)
-  first.current ??= data
+  const named = useApi<Item>(`/v1/items/${encodeURIComponent(id)}`)
+  const copyId = named.data?.edited_copy
+  const copy = useApi<Item>(copyId ? `/v1/items/${copyId}` : null)
+  const first = useRef<Item>(undefined)
+  first.current ??= copyId ? copy.data : named.data
+  const [data, error] = [copy.data ?? named.data, copy.error ?? named.error]
+  const reload = (): void => (named.reload(), copy.reload())
   return (
     <>
       <Heading title={`Edit ${kindOf(first.current?.kind ?? 'item')[0].toLowerCase()}`} />
@@ -70,9 +74,7 @@ export function ItemPage({ id }: { readonly id: string }): JSX.Element {
           </Action>
         )}
       </Heading>
-      <div aria-live="polite">
-        {notes.value?.id === id && <Paragraphs kind="notice warn" lines={notes.value.lines} />}
-      </div>
+      <LastChange id={id} />
       {deletion ? (
         <p class="notice info" role="status">
           This item is deleted
@@ -90,6 +92,11 @@ export function ItemPage({ id }: { readonly id: string }): JSX.Element {
         <p class="notice bad">Not used in answers: {item.trust.why}</p>
       )}
       {item?.origin?.retired && <p class="notice warn">Retired: its project is not offered it any more.</p>}
+      {item?.edited_copy && (
+        <p class="notice info">
+          Your team has <a href={`#/knowledge/${item.edited_copy}`}>its own version</a> of this item.
+        </p>
+      )}
       <OtherVersions copies={item?.copies} />
       {item && (
         <div class="item">
@@ -118,6 +125,16 @@ export function ItemPage({ id }: { readonly id: string }): JSX.Element {
   )
 }
 
+function LastChange({ id }: { readonly id: string }): JSX.Element {
+  const last = notes.value?.id === id ? notes.value : undefined
+  return (
+    <div aria-live="polite">
+      <Paragraphs kind="notice warn" lines={last?.lines ?? []} />
+      {last?.isResolved && <p class="notice good">The conflict is resolved.</p>}
+    </div>
+  )
+}
+
 function Facts({ item }: { readonly item: Item }): JSX.Element {
   const { kind, provenance, scope, tags = [], trust } = item
   const [name, Icon] = kindOf(kind)
@@ -139,7 +156,7 @@ function Facts({ item }: { readonly item: Item }): JSX.Element {
     ),
     Project: project && shortName(project),
     Commit: item.origin?.commit && commitText(item),
-    'Who gets it': AUDIENCES[scope?.visibility ?? 'swarm'],
+    'Who gets it': scope?.project && !project ? OTHER_PROJECT : AUDIENCES[scope?.visibility ?? 'swarm'],
     Evidence: (
       <>
         {capitalised(trust?.evidence.text ?? 'no outcomes yet')}

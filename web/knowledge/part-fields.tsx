@@ -3,12 +3,25 @@ import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { type Fields, fields } from '../../src/common/json.ts'
 import { parsed, type Part, textOf, valueAt, withValue } from './item-parts.ts'
-import { Field, focusOnMount } from '../shared/parts.tsx'
+import type { Refused } from '../shared/api.ts'
+import { capitalised, Field, focusOnMount } from '../shared/parts.tsx'
 
 interface Edited {
   readonly value: Fields
   readonly onChange: (value: Fields) => void
 }
+
+/** A new item has the parts of its solution at the top. */
+const flat = (path: string): string => `${path.replace(/^solution\./, '')}.`
+
+/** Returns the refusals at or below a path, with the rest of their paths. */
+export const refusedAt = (refused: readonly Refused[], at: string): readonly Refused[] =>
+  refused.flatMap(({ detail, path }) =>
+    flat(path).startsWith(flat(at)) ? { detail, path: flat(path).slice(flat(at).length, -1) } : [],
+  )
+
+const messageOf = (refused: Refused | undefined): JSX.Element | undefined =>
+  refused && <span class="refusal">{capitalised(refused.detail)}</span>
 
 /**
  * Shows a field for each part that has a value or is `usual`, and buttons that add the others. A field keeps what was typed,
@@ -17,30 +30,37 @@ interface Edited {
 export function PartFields({
   onChange,
   parts,
+  refused,
   required,
   usual = required,
   value,
 }: Edited & {
   readonly parts: readonly Part[]
+  readonly refused: readonly Refused[]
   readonly required: readonly string[]
   readonly usual?: readonly string[]
 }): JSX.Element {
   const [first] = useState(value)
   const [added, setAdded] = useState<readonly string[]>([])
   const isShown = ({ path }: Part): boolean =>
-    usual.includes(path) || added.includes(path) || valueAt(first, path) !== undefined
+    usual.includes(path) ||
+    added.includes(path) ||
+    refusedAt(refused, path).length > 0 ||
+    valueAt(first, path) !== undefined
   const others = parts.filter((part) => !isShown(part))
   return (
     <>
       {parts.filter(isShown).map((part) => {
         const { hint, label, path, type } = part
         const set = (next: unknown): void => onChange(withValue(value, path, next))
+        const own = refusedAt(refused, path)
         if (typeof type !== 'string')
           return (
             <Rows
               key={path}
               label={label}
               parts={type}
+              refused={own}
               first={valueAt(first, path) as Fields[] | undefined}
               onChange={set}
             />
@@ -48,11 +68,12 @@ export function PartFields({
         const input = {
           defaultValue: textOf(part, first),
           required: required.includes(path),
+          'aria-invalid': own.length > 0,
           ref: added.at(-1) === path ? focusOnMount : null,
           onInput: (event: Event): void => set(parsed(part, (event.currentTarget as HTMLInputElement).value)),
         }
         return (
-          <Field key={path} label={label} hint={hint ?? HINTS[type]}>
+          <Field key={path} label={label} hint={messageOf(own[0]) ?? hint ?? HINTS[type]}>
             {(control) =>
               type === 'line' || type === 'words' ? (
                 <input {...control} {...input} />
@@ -91,17 +112,20 @@ function Rows({
   label,
   onChange,
   parts,
+  refused,
 }: {
   readonly label: string
+  readonly refused: readonly Refused[]
   readonly parts: readonly Part[]
   readonly first: readonly Fields[] | undefined
   readonly onChange: (rows: readonly Fields[]) => void
 }): JSX.Element {
   const [rows, setRows] = useState(() => first.map(rowOf))
   const essential = parts[0]?.path ?? ''
+  const filled = (all: typeof rows) => all.filter(({ value }) => parts.some((part) => textOf(part, value) !== ''))
   const update = (next: typeof rows): void => {
     setRows(next)
-    onChange(next.map(({ value }) => value).filter((value) => parts.some((part) => textOf(part, value) !== '')))
+    onChange(filled(next).map(({ value }) => value))
   }
   return (
     <div class="rows">
@@ -132,6 +156,7 @@ function Rows({
             </div>
             <PartFields
               parts={parts}
+              refused={refusedAt(refused, `${filled(rows).indexOf(row)}`)}
               usual={[essential]}
               required={Object.keys(row.value).length > 0 ? [essential] : []}
               value={row.value}
@@ -140,6 +165,7 @@ function Rows({
           </fieldset>
         )
       })}
+      {refused.map((one) => one.path === '' && <p>{messageOf(one)}</p>)}
       <button type="button" class="small" aria-label={`Add: ${label}`} onClick={() => update([...rows, rowOf()])}>
         <Plus /> {label}
       </button>

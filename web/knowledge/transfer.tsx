@@ -2,25 +2,30 @@ import { Archive, Download } from 'lucide-preact'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { counted } from '../../src/common/text.ts'
+import type { ItemContent } from '../../src/repository/markdown/index.ts'
 import { api, send } from '../shared/api.ts'
-import { Action, Field, number, Problem, useTask } from '../shared/parts.tsx'
-import type { Reply } from '../shared/types.ts'
+import { Action, Field, number, Problem, useApi, useTask } from '../shared/parts.tsx'
+import { useProjectNames } from '../projects/projects.tsx'
+import type { Item, Page, Reply } from '../shared/types.ts'
 
 type Imported = Reply<'POST /v1/knowledge'>
 
 const MARKDOWN = /\.(?:mdx?|markdown)$/i
 
-/** Returns the JSON lines of a file. A page that is marked as private stays on this machine. */
-async function linesOf(file: File): Promise<Blob | string> {
+/**
+ * Returns the JSON lines of a file; undefined for an exported page that differs from its item, because only the
+ * repository shows which of the two is newer. A page that is marked as private stays on this machine.
+ */
+async function linesOf(file: File): Promise<Blob | string | undefined> {
   if (!MARKDOWN.test(file.name)) return file
-  const [page, { isPrivatePage, itemsOfPage, readItemPage }] = await Promise.all([
+  const [page, { isPageOf, isPrivatePage, itemsOfPage, readItemPage }] = await Promise.all([
     file.text(),
     import('../../src/repository/markdown/index.ts'),
   ])
-  const { id } = readItemPage(page) ?? {}
-  const known = id && (await api('GET', `/v1/items/${id}`).catch(() => undefined))
+  const exported = readItemPage(page)
+  const known = exported && (await api<ItemContent>('GET', `/v1/items/${exported.id}`).catch(() => undefined))
   // The page of an item that this node has would become a second one.
-  if (known) return JSON.stringify(known)
+  if (known) return isPageOf(exported, known) ? JSON.stringify(known) : undefined
   const visibility = isPrivatePage(page) ? 'private' : undefined
   return itemsOfPage(file.name.replace(MARKDOWN, ''), page)
     .map((item) => JSON.stringify({ ...item, visibility }))
@@ -40,8 +45,30 @@ function countsOf({ added, failed, kept, known, lines, updated = 0 }: Imported):
   return `${counted(lines, 'item')}: ${named.join(', ')}.`
 }
 
+/** Lists imported items whose project key matches no project here, as that of another swarm never does. */
+function Unassigned(): JSX.Element | null {
+  const nameOf = useProjectNames()
+  const { data } = useApi<Page<Item>>('/v1/items?visibility=project&limit=100')
+  const items = data?.items.filter((item) => item.provenance.source === 'import' && !nameOf(item)) ?? []
+  if (items.length === 0) return null
+  return (
+    <div class="notice warn">
+      These items are for a project that this machine does not have. If they come from another swarm, they are not
+      offered until you open them and choose who gets them.
+      <ul>
+        {items.map(({ id, title }) => (
+          <li key={id}>
+            <a href={`#/knowledge/${id}/edit`}>{title}</a>
+          </li>
+        ))}
+      </ul>
+    </div>
+  )
+}
+
 export function Transfer(): JSX.Element {
   const [result, setResult] = useState<Imported>()
+  const [edited, setEdited] = useState<readonly string[]>([])
   const [backup, setBackup] = useState<Reply<'POST /v1/backups'>>()
   const task = useTask()
   const upload = (input: HTMLInputElement): void => {
@@ -51,8 +78,12 @@ export function Transfer(): JSX.Element {
     if (files.length === 0) return
     setResult(undefined)
     task.start(async () => {
-      const parts = (await Promise.all(files.map(linesOf))).flatMap((part, at) => (at === 0 ? [part] : ['\n', part]))
-      setResult(await api<Imported>('POST', '/v1/knowledge', { body: new Blob(parts) }))
+      const lines = await Promise.all(files.map(linesOf))
+      setEdited(files.flatMap(({ name }, at) => (lines[at] === undefined ? name : [])))
+      const parts = lines
+        .filter((part) => part !== undefined)
+        .flatMap((part, at) => (at === 0 ? [part] : ['\n', part]))
+      if (parts.length > 0) setResult(await api<Imported>('POST', '/v1/knowledge', { body: new Blob(parts) }))
     })
   }
   const save = async (): Promise<void> => {
@@ -123,6 +154,13 @@ export function Transfer(): JSX.Element {
                 </p>
               ))}
             </div>
+          )}
+          {result?.of_projects && <Unassigned />}
+          {edited.length > 0 && (
+            <p class="notice warn">
+              Not imported, because the page differs from its item: {edited.join(', ')}. To take the edits of a page,
+              run in its repository: <code>mcp-swarm import FILE</code>
+            </p>
           )}
         </div>
       </section>

@@ -13,7 +13,7 @@ import {
 import type { JSX } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { counted } from '../../src/common/text.ts'
-import { api } from '../shared/api.ts'
+import { api, hasStatus } from '../shared/api.ts'
 import { Inline } from '../shared/markdown.tsx'
 import { Badge, Empty, Problem, singleClick, Time, useApi, useTask } from '../shared/parts.tsx'
 import { shortName } from '../projects/projects.tsx'
@@ -139,8 +139,17 @@ function Row({ fix, onChange }: { readonly fix: Reviewed; readonly onChange: (fi
       setAsked(undefined)
       // The focus moves at once, so that the next key is for the next fix.
       ;((movesOn && (row.current?.nextElementSibling as HTMLElement | null)) || row.current)?.focus()
-      start(() => work().then(onChange))
+      start(() => work().then(onChange, showCurrent))
     }
+  /** Shows the current version of a fix that another node has changed, so that the next decision is about that one. */
+  const showCurrent = async (refusal: unknown): Promise<void> => {
+    if (!hasStatus(refusal, 409)) throw refusal
+    const current = (await api<Reply<'GET /v1/week'>>('GET', '/v1/week')).items.find((one) => one.id === id)
+    if (!current) return go(`/knowledge/${id}`)
+    onChange(current)
+    row.current?.focus()
+    throw refusal
+  }
   const decide = (next: WeekFix['decision']) => (): Promise<Reviewed> =>
     api('PUT', `/v1/week/${id}`, { body: { decision: next } })
   const change = (verb: string, body: object, result: string) => async (): Promise<Reviewed> => {

@@ -29,19 +29,38 @@ interface ProblemDetails {
   readonly detail?: string
   readonly next?: string
   /** Refused fields of a request, or refused lines of a file. */
-  readonly errors?: readonly { readonly line?: number; readonly detail: string }[]
+  readonly errors?: readonly { readonly line?: number; readonly pointer?: string; readonly detail: string }[]
 }
+
+/** A refused field of a request, by its path with dots. */
+export interface Refused {
+  readonly path: string
+  readonly detail: string
+}
+
+const OUTDATED = 'This item was changed meanwhile. Check its current version, and decide again.'
 
 /** Error response of the node (RFC 9457). The message includes the next step. */
 export class ApiError extends Error {
   readonly status: number
+  /** The message without the next step, which is written for the command line or the API. */
+  readonly reason: string
+  readonly refused: readonly Refused[]
 
   constructor(status: number, { detail, errors = [], next, title }: ProblemDetails) {
     const [first] = errors
     const example = first?.line === undefined ? '' : ` (line ${first.line}: ${first.detail})`
     const reason = `${detail ?? title ?? `The node answered with HTTP status ${status}`}${example}`
-    super(next ? `${reason.replace(/\.$/, '')}. ${next}` : reason)
+    const isOutdated = reason.endsWith('the item was changed meanwhile')
+    super(isOutdated ? OUTDATED : next ? `${reason.replace(/\.$/, '')}. ${next}` : reason)
     this.status = status
+    this.reason = isOutdated ? OUTDATED : reason
+    // The check of a whole item names its field only in `detail`.
+    const [, path, why = ''] = (status === 400 && /^(\S+): (.+)/.exec(reason)) || []
+    const pointed = errors.flatMap((one) =>
+      one.pointer ? { ...one, path: one.pointer.slice(2).replaceAll('/', '.') } : [],
+    )
+    this.refused = pointed.length > 0 || !path ? pointed : [{ path, detail: why }]
   }
 }
 

@@ -34,9 +34,15 @@ export interface Item {
   readonly guide?: Guide
   readonly applies?: Readonly<Record<string, unknown>>
   readonly qa?: { readonly question: string; readonly response: string }
-  readonly provenance: { readonly node: string; readonly at: number; readonly agent?: string }
+  readonly provenance: {
+    readonly node: string
+    readonly at: number
+    readonly source?: string
+    readonly agent?: string
+  }
   readonly version?: string
   readonly copies?: number
+  readonly edited_copy?: string
   readonly destructive: readonly string[]
   readonly suspicious: readonly string[]
   readonly trust?: ItemTrust
