@@ -15,7 +15,7 @@ import type { StartContext } from './context.ts'
 import type { Ask } from './engine/index.ts'
 import { isAtLeast, reportPeers } from './gateway-ports.ts'
 import { openProjects } from './projects.ts'
-import { BY_KEY, type ReportInput, Reports } from './reports/index.ts'
+import { BY_KEY, createRecheck, type ReportInput, Reports } from './reports/index.ts'
 import type { Core } from './start-engine.ts'
 import { CommandLog, type LocalDb } from './storage/index.ts'
 
@@ -121,6 +121,15 @@ export async function openAgentServices(
     clock,
     traffic,
     errors,
+    recheck: createRecheck({
+      ask: (kind, input) => engine.ask(kind, input),
+      clock,
+      errors,
+      version() {
+        const { digest, indexLag, items } = engine.status()
+        return [digest, indexLag, items].join()
+      },
+    }),
     captures,
     runs,
     upgrades,

@@ -137,6 +137,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     clock,
     ask: engine.ask.bind(engine),
     isIndexing: () => engine.status().indexLag,
+    fixed: (form, fixes) => running.errors.fixed(form, fixes),
     tell: emit,
   })
   const requests = wayOfRequests(context, { ...running, ...modules, awaited, own: () => own })

@@ -47,14 +47,18 @@ export function wayOfRequests(
       ? answerQuestion(request)
       : traffic.counted(kind, () => answer(request)))
     if (kind === 'resolve') {
-      if (isFailure(input, reply as Answer)) errors.count(reply as Answer, input.origin)
+      if (isFailure(input, reply as Answer)) errors.count(reply as Answer, input.origin, input)
       awaited.note(input, reply as Answer)
     }
     return entry.exclusion && isChange(kind) ? markedAsUnsent(reply, entry.exclusion) : reply
   }
 
-  const answer = (request: Request): Promise<object> =>
-    largeLogs.afterReading(request, () => engine.ask(request.kind, request.input))
+  async function answer(request: Request): Promise<object> {
+    const reply = await largeLogs.afterReading(request, () => engine.ask(request.kind, request.input))
+    if (request.kind === 'share' || request.kind === 'widen')
+      awaited.learned().catch((error: unknown) => remark('warn', String(error)))
+    return reply
+  }
 
   function answerQuestion(request: Extract<Request, { kind: 'guide' | 'resolve' }>): Promise<object> {
     const answering = () => answerOrDraft(request) as Promise<Answer | GuideAnswer>

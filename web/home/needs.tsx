@@ -37,6 +37,9 @@ function Need({
   )
 }
 
+/** Replaces the masked words of another node's error with the placeholder that matches any value. */
+const withPlaceholders = (message: string): string => message.replaceAll(/[^\s'"`(]*[#…][^\s'"`),]*/g, '<value>')
+
 const link = (href: string, text: string): JSX.Element => (
   <a class="button small" href={href}>
     {text}
@@ -91,14 +94,18 @@ export function Needs({
         {clones.map((name) => (
           <StaleNeed key={name} project={name} />
         ))}
-        {recurring.slice(0, ERRORS_SHOWN).map(({ count, message, nodes: where }) => (
+        {recurring.slice(0, ERRORS_SHOWN).map(({ count, message, nodes: where, sample }) => (
           <Need
             key={message}
             Icon={Bug}
             title={message}
             about={`${count} times without a fix, on ${where.join(', ')}`}
           >
-            <button type="button" class="small" onClick={() => write({ kind: 'fix', about: message })}>
+            <button
+              type="button"
+              class="small"
+              onClick={() => write({ kind: 'fix', about: sample ?? withPlaceholders(message) })}
+            >
               Write a fix
             </button>
           </Need>

@@ -104,10 +104,14 @@ export const activityOperations = [
       errors: list({
         tool: z.string().nullable(),
         message: z.string(),
+        sample: z
+          .string()
+          .optional()
+          .describe('The lines around the error, with their values, if it occurred on this node. Only for an admin.'),
         count,
         before: count.describe('In the period of the same length before.'),
         rising: z.boolean(),
-        known: z.boolean().describe('A known fix was found at least once.'),
+        known: z.boolean().describe('It has a known fix.'),
         lost_s: count.describe(
           'Time between failures that are at most 15 minutes apart, and up to 15 minutes from the last one to the success.',
         ),
@@ -137,7 +141,7 @@ export const activityOperations = [
       return {
         days,
         ...nodesOf(all, known),
-        errors: errorsOf(all, dayOf(clock.now()) - days + 1),
+        errors: errorsOf(all, dayOf(clock.now()) - days + 1, isAdmin),
         ...repairsOf(all),
         helped: known.peopleHelped() ?? null,
         texts: texts.counts(since),
@@ -240,9 +244,11 @@ export function nodesOf(
   return { nodes, missing: missing.sort(naturalOrder) }
 }
 
-/** `since`: the first day of the period. Earlier days form the comparison period. */
-export function errorsOf(all: readonly NodeReport<'week'>[], since: number): readonly object[] {
-  const found = all.flatMap(({ name, reply }) => (reply?.errors ?? []).map((one) => ({ ...one, name })))
+/** `since`: the first day of the period. Earlier days form the comparison period. The first report is this node's. */
+export function errorsOf(all: readonly NodeReport<'week'>[], since: number, withSamples = false): readonly object[] {
+  const found = all.flatMap(({ name, reply }, at) =>
+    (reply?.errors ?? []).map((one) => ({ ...one, name, sample: at === 0 ? one.sample : undefined })),
+  )
   return [...Map.groupBy(found, ({ message }) => sharedMessage(message)).values()]
     .flatMap((same) => {
       // A message that was typed alone names no tool; it belongs to the tool that printed it, if only one did.
@@ -260,6 +266,7 @@ export function errorsOf(all: readonly NodeReport<'week'>[], since: number): rea
       return {
         tool: same.find(({ tool }) => tool !== '')?.tool ?? null,
         message: same[0]?.message ?? '',
+        ...(withSamples && same[0]?.sample && { sample: same[0].sample }),
         count,
         before,
         rising: count >= RISING_MIN && count > 2 * before,

@@ -23,6 +23,8 @@ interface AwaitedParts {
   readonly ask: Ask
   /** True while new items cannot be found yet. */
   readonly isIndexing: () => boolean
+  /** Called with the known fixes that an error has got, from any node. */
+  readonly fixed: (form: string, fixes: Answer['fixes']) => void
   readonly tell: (event: NodeEvent) => void
 }
 
@@ -55,13 +57,13 @@ export class AwaitedFixes {
     })
   }
 
-  /** Reports known fixes among the items that arrived. */
+  /** Reports known fixes among the items that arrived, or that this node has shared. */
   learned(): Promise<void> {
     return this.#questions.size === 0 ? Promise.resolve() : this.#rechecks.run()
   }
 
   async #recheck(): Promise<void> {
-    const { ask, clock, isIndexing, tell } = this.#parts
+    const { ask, clock, fixed, isIndexing, tell } = this.#parts
     for (let waited = 0; isIndexing() && waited < INDEX_MS_MAX; waited += INDEX_POLL_MS) await sleep(INDEX_POLL_MS)
     for (const [form, { at, input }] of this.#questions) {
       if (clock.now() - at >= AGE_MS_MAX) {
@@ -69,8 +71,10 @@ export class AwaitedFixes {
         continue
       }
       const { fixes, problem } = await ask('resolve', input)
+      const known = fixes.filter(isKnownFix)
+      if (known.length > 0) fixed(form, known)
       // A fix of this node has not arrived, and other members read in the log which item did.
-      const fix = fixes.find((one) => isKnownFix(one) && one.trust !== 'local' && one.visibility !== 'private')
+      const fix = known.find((one) => one.trust !== 'local' && one.visibility !== 'private')
       if (!fix || !problem) continue
       this.#questions.delete(form)
       tell({ type: 'fixed', item: fix.id, from: fix.from.node, error: firstChars(problem.message, ERROR_CHARS) })

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { isKnownFix } from '../../answer/items/index.ts'
+import { isKnownFix, shortenedQuestion } from '../../answer/items/index.ts'
 import { type Answer, count, type ResolveInput } from '../../answer/schemas/index.ts'
 import {
   ASK_AGENT,
@@ -10,7 +10,7 @@ import {
   type ItemId,
   shortHash,
 } from '../../common/index.ts'
-import { redact } from '../../privacy/safety/index.ts'
+import { redact, redactOutput } from '../../privacy/safety/index.ts'
 import { withoutValues } from '../../privacy/shape/index.ts'
 import { isComplaint } from '../../resolve/concepts/index.ts'
 import type { Table } from '../storage/index.ts'
@@ -20,6 +20,7 @@ import type { Table } from '../storage/index.ts'
 /** Days of history: this week and the previous one. */
 const DAYS_KEPT = 14
 const MESSAGE_CHARS = 200
+const SAMPLE_CHARS = 2_000
 /**
  * Questions within this window count as one failure, because an agent's hook asks first and then the agent.
  * Milliseconds.
@@ -48,7 +49,9 @@ export const CountedError = z.object({
   message: z.string().max(400),
   /** Questions by day, as days since 1970. */
   days: z.record(z.string(), count),
-  /** Questions with a known fix; 0 once that fix is deleted, withdrawn or failing. */
+  /** An occurrence with its values. Peers never get it. */
+  sample: z.string().optional(),
+  /** Questions with a known fix, at least 1 if one came later; 0 once it is deleted, retired, withdrawn or failing. */
   known: count,
   /**
    * Milliseconds from the first failure to the command's success, by day, excluding long pauses. Older nodes do not
@@ -64,11 +67,24 @@ interface Solved {
   readonly solved: string
 }
 
+/** Says which known fixes an error has, when that has changed without a question. */
+interface Fixed {
+  readonly at: number
+  readonly fixed: string
+  readonly items: readonly ItemId[]
+  /** True if other nodes get one of them. */
+  readonly isShared: boolean
+}
+
+type FoundFix = Pick<Answer['fixes'][number], 'id' | 'visibility'>
+
 /** An occurrence of an error, in the output of a command or in a question. */
 interface Occurred {
   readonly at: number
   readonly tool: string
   readonly message: string
+  /** The lines around the error, without secrets. Missing if a recent occurrence has them. */
+  readonly sample?: string | undefined
   readonly known: boolean
   /** The known fixes, unless one of them is built in. */
   readonly items?: readonly ItemId[]
@@ -95,7 +111,7 @@ type ErrorCount = {
   since?: number | undefined
   /** When the command passed again without a known fix. */
   solved?: number | undefined
-} & Pick<CountedError, 'message' | 'tool'>
+} & Pick<CountedError, 'message' | 'sample' | 'tool'>
 
 export type IsShared = (origin: Occurred['origin']) => boolean
 
@@ -103,11 +119,15 @@ type Answered = Pick<Answer, 'problem' | 'verdict'> & {
   readonly fixes?: readonly Pick<Answer['fixes'][number], 'band' | 'id' | 'solution' | 'starter' | 'visibility'>[]
 }
 
-export type ErrorEvent = Occurred | Solved
+export type ErrorEvent = Fixed | Occurred | Solved
 
 /** Returns the hash of an event's error, which is its key in the table. */
-export const keyOfEvent = (event: ErrorEvent): string =>
-  'solved' in event ? event.solved : shortHash(`${event.tool}\n${event.message}`, FORM_CHARS)
+export const keyOfEvent = (event: Fixed | Pick<Occurred, 'message' | 'tool'> | Solved): string =>
+  'solved' in event
+    ? event.solved
+    : 'fixed' in event
+      ? event.fixed
+      : shortHash(`${event.tool}\n${event.message}`, FORM_CHARS)
 
 /** The part of the log of commands that counts recurring errors. */
 export class ErrorCounts {
@@ -122,7 +142,7 @@ export class ErrorCounts {
   }
 
   /** Counts an answered question, unless no error was found in it. */
-  count({ fixes = [], problem, verdict }: Answered, origin?: string): void {
+  count({ fixes = [], problem, verdict }: Answered, origin?: string, question: ResolveInput = {}): void {
     if (problem === null || problem.message.trim() === '') return
     const known = fixes.filter(isKnownFix)
     const event: Occurred = {
@@ -134,13 +154,25 @@ export class ErrorCounts {
       ...(known.length > 0 && !known.some(({ starter }) => starter) ? { items: known.map(({ id }) => id) } : {}),
       ...(verdict === 'known' && fixes[0]?.visibility === 'private' ? { isPrivate: true } : {}),
     }
-    const last = this.#countOf(this.#table.of(keyOfEvent(event), 2))
-    if (!last || event.at - last.last >= REPEAT_MS || last.origin !== origin)
-      this.#table.add(keyOfEvent(event), event)
+    const last = this.#countOf(this.#table.of(keyOfEvent(event), RECENT_MAX))
+    if (last && event.at - last.last < REPEAT_MS && last.origin === origin) return
+    const sample = last?.sample === undefined ? sampleOf(question, problem.message) : undefined
+    this.#table.add(keyOfEvent(event), { ...event, sample })
   }
 
   /** Errors since a day. The most frequent ones since the day `current` come first. A peer gets those for which `isShared` holds, without values. */
   since(day: number, max: number, isShared?: IsShared, current = day): readonly CountedError[] {
+    return this.mostFrequent(day, max, isShared, current).map(
+      ({ days, items, known, lost, message, sample, tool }) => {
+        const isGone = items !== undefined && !items.some((item) => this.#isConfirmed(item))
+        const texts = isShared ? { message: sharedMessage(message) } : { message, ...(sample && { sample }) }
+        return { days, known: isGone ? 0 : known, lost, tool, ...texts }
+      },
+    )
+  }
+
+  /** Like `since`, with all that this node knows about each error. */
+  mostFrequent(day: number, max: number, isShared?: IsShared, current = day): readonly Readonly<ErrorCount>[] {
     const countOf = ({ days }: CountedError, from: number): number =>
       Object.entries(days).reduce((sum, [at, count]) => sum + (Number(at) >= from ? count : 0), 0)
     return [...Map.groupBy(this.#table.all(), keyOfEvent).values()]
@@ -150,15 +182,22 @@ export class ErrorCounts {
       .filter(({ asked, one }) => asked > 0 && (!isShared || (!one.isPrivate && isShared(one.origin))))
       .toSorted((a, b) => b.lately - a.lately || b.asked - a.asked)
       .slice(0, max)
-      .map(({ one: { days, items, known, lost, message, tool } }) => {
-        const isGone = items !== undefined && !items.some((item) => this.#isConfirmed(item))
-        return { days, known: isGone ? 0 : known, lost, message: isShared ? sharedMessage(message) : message, tool }
-      })
+      .map(({ one }) => one)
+  }
+
+  /** Records the known fixes that an error has by now. */
+  fixed(form: string, fixes: readonly FoundFix[]): void {
+    const [last] = this.#table.of(form, 1)
+    const items = fixes.map(({ id }) => id)
+    const isShared = fixes.some(({ visibility }) => visibility !== 'private')
+    if (!last || ('fixed' in last && last.items.join() === items.join() && last.isShared === isShared)) return
+    this.#table.add(form, { at: this.#clock.now(), fixed: form, items, isShared })
   }
 
   /** Records that the command that had an error passes again. */
   solved(form: string): void {
-    if (this.#countOf(this.#table.of(form, 1))) this.#table.add(form, { at: this.#clock.now(), solved: form })
+    if (this.#countOf(this.#table.of(form, RECENT_MAX))?.isOpen)
+      this.#table.add(form, { at: this.#clock.now(), solved: form })
   }
 
   /**
@@ -185,7 +224,8 @@ export class ErrorCounts {
   #countOf(events: readonly ErrorEvent[]): ErrorCount | undefined {
     let one: ErrorCount | undefined
     for (const event of events)
-      if (!('solved' in event)) one = withOccurrence(one, event)
+      if ('fixed' in event) one &&= withFixes(one, event)
+      else if (!('solved' in event)) one = withOccurrence(one, event)
       else if (one?.isOpen) one = withSuccess(one, event)
     const oldest = dayOf(this.#clock.now()) - DAYS_KEPT
     const recent = (days: Record<string, number>): Record<string, number> =>
@@ -194,13 +234,21 @@ export class ErrorCounts {
   }
 }
 
+/** Once a fix is shared, no colleague needs to ask this node, whatever becomes of the fix. */
+const withFixes = (one: ErrorCount, { isShared, items }: Fixed): ErrorCount => ({
+  ...one,
+  items,
+  known: Math.max(one.known, 1),
+  ...(isShared && { since: undefined, solved: undefined }),
+})
+
 function withSuccess(one: ErrorCount, { at }: Solved): ErrorCount {
   addLostTime(one, at)
   return { ...one, isOpen: false, solved: one.since === undefined ? undefined : at, since: undefined }
 }
 
 function withOccurrence(before: ErrorCount | undefined, event: Occurred): ErrorCount {
-  const { at, isPrivate, items, known, message, origin, tool } = event
+  const { at, isPrivate, items, known, message, origin, sample, tool } = event
   const one: ErrorCount = before ?? {
     tool,
     message,
@@ -217,6 +265,7 @@ function withOccurrence(before: ErrorCount | undefined, event: Occurred): ErrorC
   return {
     ...one,
     origin,
+    sample: sample ?? one.sample,
     isOpen: true,
     since: known ? undefined : isNew ? at : one.since,
     solved: undefined,
@@ -229,6 +278,10 @@ function withOccurrence(before: ErrorCount | undefined, event: Occurred): ErrorC
 
 /** Returns a counted message as peers get it. */
 export const sharedMessage = (message: string): string => firstChars(withoutValues(message), MESSAGE_CHARS)
+
+/** Returns the lines around the error of a question. The message alone often matches only as a possible fix. */
+const sampleOf = (question: ResolveInput, message: string): string =>
+  firstChars(redactOutput(shortenedQuestion(question, SAMPLE_CHARS).text ?? message).text, SAMPLE_CHARS)
 
 /** Adds the time since the last failure to the lost time. */
 function addLostTime(one: ErrorCount, at: number): void {

@@ -25,3 +25,4 @@ export {
   TrafficTally,
   withinMs,
 } from './traffic.ts'
+export { createRecheck } from './recheck.ts'

@@ -156,6 +156,8 @@ interface ReportParts {
   readonly clock: Clock
   readonly traffic: Pick<Traffic, 'steps'>
   readonly errors: Pick<ErrorCounts, 'about' | 'since'>
+  /** Updates which errors have a known fix. */
+  readonly recheck: () => Promise<void>
   readonly captures: Pick<Captures, 'repairs'>
   readonly runs: Pick<Runs, 'of'>
   readonly upgrades: Pick<Upgrades, 'of'>
@@ -263,6 +265,8 @@ export class Reports {
     if (isGuest && (report === 'log' || report === 'runs' || report === 'upgrades')) return {}
     const { isSharing } = this.#parts
     if (!isSharing && UNSHARED[report]) return UNSHARED[report]
+    // The reply cannot wait, so the asker's next report has the result.
+    if (report === 'week') void this.#parts.recheck()
     const made = this.own(report, REPORTS[report].input.parse(input), asker)
     // Guests do not learn who works on an error.
     if (isGuest && report === 'asked') return { ...made, metMs: null, solvedMs: null }
@@ -282,6 +286,7 @@ export class Reports {
       name: node,
       reply: await this.one(id, name, input, msMax),
     }))
+    if (name === 'week') await this.#parts.recheck()
     return [{ node: self.id, name: self.name, reply: this.own(name, input) }, ...(await Promise.all(others))]
   }
 

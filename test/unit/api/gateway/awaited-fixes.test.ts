@@ -9,6 +9,7 @@ import { AwaitedFixes } from '../../../../src/node/reports/awaited-fixes.ts'
 
 test('a fix that arrives for an open error is reported, but no note', async () => {
   const told: NodeEvent[] = []
+  const found: string[] = []
   const note = { id: 'k_note', band: 'known', from: { node: 'beta' } }
   const solution = { action: 'restart it' }
   let now = 1_000
@@ -24,6 +25,7 @@ test('a fix that arrives for an open error is reported, but no note', async () =
     ask,
     clock: { now: () => now },
     isIndexing: () => false,
+    fixed: (_form, known) => found.push(known.map(({ id }) => id).join()),
     tell: (event) => told.push(event),
   })
   awaited.note({ text: 'it broke' }, await ask('resolve', {}))
@@ -38,6 +40,7 @@ test('a fix that arrives for an open error is reported, but no note', async () =
   ]
   await awaited.learned()
   assert.deepEqual(told, [], 'own and private fixes are no news')
+  assert.deepEqual(found, ['k_own,k_own'], 'but they are counted')
   fixes = [note, { id: 'k_shared', band: 'known', solution, from: { node: 'beta' } }]
   await awaited.learned()
   assert.deepEqual(told, [{ type: 'fixed', item: 'k_shared', from: 'beta', error: 'it broke' }])

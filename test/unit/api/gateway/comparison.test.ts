@@ -40,6 +40,7 @@ test('machines that share their questions compare their runs; others neither ask
   const start = (id: string, { isGuest = false, isSharing = true } = {}) => {
     const { log, runs, upgrades } = openLog(clock)
     const reports = new Reports({
+      recheck: () => Promise.resolve(),
       self: { id, name: id },
       clock,
       traffic: new Traffic(clock),

@@ -8,7 +8,7 @@ import { Traffic } from '../../../../src/node/reports/traffic.ts'
 import { errorsOf, nodesOf, repairsOf } from '../../../../src/api/operations/activity.ts'
 import { HandClock } from '../../../support/gateway.ts'
 import { localTable } from '../../../support/local.ts'
-import type { ErrorEvent } from '../../../../src/node/reports/index.ts'
+import { createRecheck, type ErrorEvent } from '../../../../src/node/reports/index.ts'
 
 const DAY = 86_400_000
 const FIX = { id: itemId('k_aaaaaaaaaaaaaaaa'), band: 'known', solution: { action: 'restart it' } } as const
@@ -37,6 +37,7 @@ test('errors that differ only in numbers and folders are counted together, also 
       {
         tool: 'node',
         message: "Cannot find module '…/b.js', line #",
+        sample: "Cannot find module '/srv/a/b.js', line 3",
         days: { [since]: 2 },
         known: 1,
         lost: { [since]: 16 * 60_000 },
@@ -61,6 +62,7 @@ function reportingNodes() {
       },
     }
     const unused = {
+      recheck: () => Promise.resolve(),
       traffic: new Traffic(clock),
       runs: { of: () => [] },
       upgrades: { of: () => [] },
@@ -331,4 +333,54 @@ test('a long log is cut to the newest lines that fit into a frame', () => {
   const { lines } = reports.own('log', { lines: 2_000, level: 'info' }, 'ben')
   assert.ok(lines.length > 1_000 && Buffer.byteLength(JSON.stringify(lines)) < 1024 * 1024)
   assert.deepEqual(lines, log.slice(-lines.length))
+})
+
+test('a report has the known fixes of today, which are looked up only after the items have changed', async () => {
+  const clock = new HandClock()
+  const errors = new ErrorCounts(clock, localTable('errors'), () => true)
+  errors.count(answer('port 5432 is closed'), 'shop')
+  const asked: unknown[] = []
+  let state: 'missing' | 'offered' | 'retired' = 'missing'
+  const ask = async (kind: string, { project, text }: Record<string, string>) => {
+    if (kind === 'get') return { trust: { confirmed: true }, origin: state === 'retired' ? { retired: 1 } : {} }
+    asked.push([text, project])
+    return { fixes: state === 'offered' ? [FIX] : [] }
+  }
+  const recheck = createRecheck({ ask: ask as never, clock, errors, version: () => state })
+  const known = []
+  for (state of ['missing', 'missing', 'offered', 'retired', 'offered'] as const) {
+    await recheck()
+    known.push(errors.since(0, 1)[0]?.known)
+  }
+  assert.deepEqual(known, [0, 0, 1, 0, 1])
+  assert.deepEqual(
+    asked,
+    Array.from({ length: 4 }, () => ['port 5432 is closed', 'shop']),
+  )
+})
+
+test('the values of an error are shown only to an admin of its node', async () => {
+  const { clock, join, swarm } = reportingNodes()
+  join('ana').count(answer('port 5432 is closed'))
+  join('ben')
+  const report = async (node: string, isAdmin: boolean): Promise<string> =>
+    JSON.stringify(errorsOf((await swarm.get(node)?.all('week', { days: 7 })) ?? [], dayOf(clock.now()), isAdmin))
+  assert.match(await report('ana', true), /"sample":"port 5432 is closed"/)
+  assert.doesNotMatch(await report('ana', false), /5432/)
+  assert.doesNotMatch(JSON.stringify(await swarm.get('ben')?.all('week', { days: 7 })), /5432/)
+})
+
+test('a node that has shared a fix is not named as the solver, also when the fix is gone', async () => {
+  const { join, swarm } = reportingNodes()
+  const [, ben] = [join('ana'), join('ben')]
+  const unsolved = unknown("no '/srv/b.js', line 3")
+  const form = formOf(answer("no '/srv/b.js', line 3").problem)
+  const lease = async () => (await swarm.get('ana')?.elsewhere(unsolved, 'shop'))?.lease
+  ben.count(unsolved)
+  ben.fixed(form, [{ id: FIX.id, visibility: 'private' }])
+  ben.solved(form)
+  assert.equal((await lease())?.solved, true)
+  ben.fixed(form, [{ id: FIX.id }])
+  ben.fixed(form, [])
+  assert.equal(await lease(), undefined)
 })
