@@ -7,6 +7,7 @@ import type { Config } from './config/index.ts'
 import { type StartContext, trying } from './context.ts'
 import { swarmKeysPort } from './gateway-ports.ts'
 import { expiryCheck, type Lan } from './lan.ts'
+import { Personalities } from './personality/index.ts'
 import { createSettingsPort } from './settings-port.ts'
 import type { Core } from './start-engine.ts'
 
@@ -40,11 +41,15 @@ export async function openApi(
     load,
     log: remark,
     personality: { speaks: config.with.includes('personality'), voice: config.personality.voice },
-    settingsFile: createSettingsPort(context, keys),
+    settingsFile: createSettingsPort(context, {
+      keys,
+      hasPersonality: async (name) => Boolean((await new Personalities(parts).stored(name)).record),
+      ports: async () => ({ ...portsIn(await addresses()), api: Number(new URL(gateway.url).port) }),
+    }),
     swarmKeys: swarmKeysPort({ engine, state, paths, addresses }),
     version,
   }
-  const gateway = await openOnFreePort(
+  const gateway: Gateway = await openOnFreePort(
     config,
     (port) => openGateway(gatewayParts, { ...config.api, socket: paths.socket, port, lan }),
     paths,
@@ -85,6 +90,12 @@ async function openOnFreePort(
     }
   }
   return attempt(0)
+}
+
+/** Returns the ports on which this node listens for other nodes. */
+function portsIn(listening: readonly string[]) {
+  const portOf = (form: RegExp): number => Number(form.exec(listening.join('\n'))?.[1])
+  return { tcp: portOf(/\/tcp\/(\d+)(?:\/p2p|$)/m), ws: portOf(/\/tcp\/(\d+)\/ws/) }
 }
 
 /** Returns a clearer error if the API's port is in use because this node listens on it for other nodes. */

@@ -102,7 +102,8 @@ test('dashboard: settings, keys and personalities', { skip: whyNoBrowser() }, as
     const before = await fileText()
     await control('tokenFile').fill(join(home.dir, 'missing'))
     await button('Save').click()
-    await sees('tokenFile: there is no file')
+    await sees('"File with the token": there is no file')
+    assert.equal(await control('tokenFile').getAttribute('aria-invalid'), 'true')
     const refused = {
       'name: omega': /new, empty node/,
       'token: nonsense': /token/,

@@ -135,7 +135,7 @@ function Row({
       onReset={mayChange && saved ? () => save('') : undefined}
     >
       {fixed ? (
-        <small>It cannot be changed while the node runs. See "A new name" in docs/machines.md.</small>
+        <small>It cannot be changed while the node runs.</small>
       ) : overriddenBy ? (
         <small class={isIgnored ? 'remark' : ''}>
           {isIgnored ? (

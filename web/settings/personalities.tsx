@@ -37,7 +37,10 @@ export function Personalities(): JSX.Element {
   const inUse = active?.swarm ?? active?.node
   return (
     <>
-      <p class="about">A personality adds one sentence to each answer. It never changes facts.</p>
+      <p class="about">
+        A personality adds one sentence to the answer when you or an agent ask a question. Hints after a failed
+        command have none. It never changes facts.
+      </p>
       {active?.speaks === false && (
         <p class="notice warn">
           This node adds no such sentence, because its module <code>personality</code> is off. A choice here applies

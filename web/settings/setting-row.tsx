@@ -68,7 +68,13 @@ export function SettingRow({
       </div>
       <form onSubmit={save} data-unsaved={draft !== undefined}>
         <fieldset class="row" disabled={!onSave} aria-labelledby={`${id}-label`}>
-          <Control id={id} field={field} text={draft?.text ?? value} onEdit={edit} />
+          <Control
+            id={id}
+            field={field}
+            text={draft?.text ?? value}
+            isRefused={task.error !== undefined}
+            onEdit={edit}
+          />
         </fieldset>
         {children}
         {draft && (
@@ -95,15 +101,17 @@ export function SettingRow({
 function Control({
   field: { choices, default: fallback, max, min, type, unit },
   id,
+  isRefused,
   onEdit,
   text,
 }: {
   readonly id: string
   readonly field: SettingField
   readonly text: string
+  readonly isRefused: boolean
   readonly onEdit: (text: string) => void
 }): JSX.Element {
-  const own = { id, 'aria-describedby': `${id}-about` }
+  const own = { id, 'aria-describedby': `${id}-about`, 'aria-invalid': isRefused }
   const onInput = ({ currentTarget }: { readonly currentTarget: { readonly value: string } }): void =>
     onEdit(currentTarget.value)
   if (type === 'boolean')

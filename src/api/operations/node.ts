@@ -47,7 +47,7 @@ export const nodeOperations = [
     scope: 'admin',
     body: SettingsFileBody,
     answer: SettingsText,
-    errors: ['SWARM_BAD_CONFIG', 'SWARM_USAGE', 'SWARM_NOT_FOUND'],
+    errors: ['SWARM_BAD_INPUT', 'SWARM_BAD_CONFIG', 'SWARM_USAGE', 'SWARM_NOT_FOUND'],
     handle: async ({ audited, body: change, request }, { settingsFile }) => {
       if (!isOwner(request))
         throw new SwarmError('SWARM_FORBIDDEN', 'a key does not change the settings file', 'Use `mcp-swarm config`.')

@@ -70,7 +70,7 @@ export interface BackupPort {
 /** The user's settings file. Changes take effect at the next start. */
 export interface SettingsFilePort {
   read(): Promise<SettingsFileView>
-  /** Validates and applies the change, keeping the previous version. Throws SWARM_BAD_CONFIG. */
+  /** Validates and applies the change, keeping the previous version. Throws SWARM_BAD_INPUT for a refused value. */
   write(change: z.output<typeof SettingsFileBody>): Promise<void>
 }
 

@@ -18,7 +18,7 @@ export interface JoinAddress {
 
 const MULTIADDR = /^\/(?:ip4|ip6|dns|dns4|dns6)\/([^/]+)\/tcp\/(\d+)(\/tls\/ws|\/wss|\/ws)?(?:\/p2p\/([^/]+))?\/?$/
 const BRACKETED = /^\[([0-9a-fA-F:.%\w]+)\](?::(\d+))?$/
-const HOST_PORT = /^([^:/\s[\]]+)(?::(\d+))?$/
+const HOST_PORT = /^([\p{L}\p{N}_.-]+)(?::(\d+))?$/u
 
 /**
  * Parses `10.0.0.13:7801`, `host.name`, `[fe00::1]:7801`, `wss://host.name[:443]`, `/ip4/10.0.0.13/tcp/7801[/ws][/p2p/<id>]`
