@@ -75,6 +75,11 @@ export function statusFacts(
       admission.known
         .filter((one) => admission.authority.judge(one.node, one).ok)
         .map(({ node: id }) => ({ id, isGuest: engine.isGuest(id), isRemoved: engine.isRemoved(id) })),
+    revoked: () =>
+      admission.known.flatMap(({ node: id }) => {
+        const at = admission.authority.revokedAt(id)
+        return at === undefined ? [] : { id, at }
+      }),
     peopleHelped: () => engine.peopleHelped(),
     hiddenItems: () => engine.hiddenItems(),
     purged: engine.purgedNote(),

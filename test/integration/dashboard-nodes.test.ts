@@ -48,6 +48,8 @@ test('dashboard: a machine is approved, and revoked while it is offline', { skip
     await sees('beta is revoked.')
     await page.getByRole('link', { name: 'All nodes' }).click()
     await sees('1 of 1 online')
+    await page.getByText('1 revoked machine').click()
+    await page.getByRole('group', { name: 'Revoked' }).getByText('beta').waitFor()
     assert.match(JSON.stringify(await ours.ask('/v1/audit?action=member-revoked')), /"subject":"beta"/)
   })
 })

@@ -29,13 +29,20 @@ function stateOf({ health, self, stage }: NodeView, isExcluded: boolean): Pick<M
   return { state: stage === 'synchronizing' ? 'catching up' : 'online', tone: 'good' }
 }
 
+/** `isOld`: the node of this page does not answer, so the states that it last reported may have changed. */
 export function machinesOf(
   { absent, nodes, unreached }: Reply<'GET /v1/nodes'>,
-  { swarm }: Status,
+  { knowledge: { hidden = 0 }, swarm }: Status,
+  isOld = false,
 ): readonly Machine[] {
   const isExcluded = swarm.excluded !== undefined
   return [
-    ...nodes.map((met) => ({ ...met, met, ...stateOf(met, isExcluded) })),
+    ...nodes.map((met): Machine => {
+      const { state, tone } = stateOf(met, isExcluded)
+      // As on Home and in Knowledge, hidden items do not count.
+      const items = Math.max(0, met.items - hidden)
+      return { ...met, met: { ...met, items }, ...(isOld ? { state: `was ${state}`, tone: '' } : { state, tone }) }
+    }),
     ...absent.map((one): Machine => {
       const tried = unreached.find(({ id }) => id === one.id)
       const state = one.removed ? 'removed' : isExcluded ? 'unknown' : 'offline'

@@ -2,7 +2,7 @@ import type { ComponentChildren, JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { api } from '../shared/api.ts'
 import type { Machine } from './machines.ts'
-import { Action } from '../shared/parts.tsx'
+import { Action, Copy } from '../shared/parts.tsx'
 import type { Reply, Status } from '../shared/types.ts'
 
 type Revoked = Reply<'POST /v1/nodes/:node/revoke'>
@@ -157,7 +157,6 @@ const Revocation = ({
   admitted,
   hasKey,
   name,
-  node,
   siblings = [],
   undone,
 }: Revoked & { readonly hasKey: boolean }): JSX.Element => (
@@ -165,15 +164,13 @@ const Revocation = ({
     <p class="notice good">{name} is revoked.</p>
     {!hasKey && (
       <p class="notice warn">
-        If its machine has swarm.key, as the founder does, it can return without approval. To prevent that:{' '}
-        <code>mcp-swarm nodes rekey --grace 1m</code>
+        If its machine has the key of the swarm, as the founder does, it can return without approval. To prevent that,
+        replace the key on a machine that has it.{' '}
+        <Copy label="Copy the command" text="mcp-swarm nodes rekey --grace 1m" />
       </p>
     )}
     {admitted.length > 0 && (
-      <p class="notice warn">
-        It had admitted {admitted.join(', ')}; they stay members. To revoke them too:{' '}
-        <code>mcp-swarm nodes remove {node} --revoke --with-admitted</code>
-      </p>
+      <p class="notice warn">It had admitted {admitted.join(', ')}; they stay members, unless you revoke them too.</p>
     )}
     {siblings.map((one) => (
       <p key={one.node} class="notice warn">

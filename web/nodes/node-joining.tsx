@@ -100,13 +100,14 @@ export function Invite(): JSX.Element {
       {created && (
         <div class="notice secret" role="status">
           <p>
-            Save this token in a file on the new machine, and run <code>mcp-swarm start --token-file FILE</code>{' '}
-            there. It admits one machine until{' '}
+            Save this token in a file on the new machine, and start the node there with the command that the second
+            button copies. It admits one machine until{' '}
             {new Date(created.expires).toLocaleString('en', { dateStyle: 'medium', timeStyle: 'short' })}, and is not
             shown again.
           </p>
           <pre>{created.token}</pre>
           <Copy label="Copy the token" text={created.token} />
+          <Copy label="Copy the command" text="mcp-swarm start --token-file FILE" />
         </div>
       )}
     </section>

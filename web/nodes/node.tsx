@@ -75,7 +75,7 @@ function machineFacts(machine: Machine, viewer: string): Labelled {
     'Relayed by': met?.through,
     Version: met?.version,
     Items: met && number(met.items),
-    'Running for': isUp && elapsed(met.since),
+    'Running for': isUp && machine.tone !== '' && elapsed(met.since),
     'Last seen':
       !isUp && machine.state !== 'removed' && (met?.heard ? `${elapsed(met.heard)} ago` : `before ${viewer} started`),
     'Last error': error,

@@ -4,16 +4,24 @@ import { waitingText } from '../home/health.ts'
 import { hostsOf, type Machine, machinesOf } from './machines.ts'
 import { NodePage } from './node.tsx'
 import { Invite, JoinRequests } from './node-joining.tsx'
-import { Badge, Heading, number, Problem, Table, Time, useApi } from '../shared/parts.tsx'
+import { Badge, day, Heading, number, Problem, Table, Time, useApi } from '../shared/parts.tsx'
 import { route } from '../shared/route.ts'
 import type { Reply, Status } from '../shared/types.ts'
 
 export function Nodes(): JSX.Element {
   const view = useApi<Reply<'GET /v1/nodes'>>('/v1/nodes', 2_000)
   const { data: status, error, reload } = useApi<Status>('/v1/status', 2_000)
-  const problem = <Problem error={view.error ?? error} />
+  const isOld = (view.error ?? error) !== undefined
+  const problem = (
+    <>
+      <Problem error={view.error ?? error} />
+      {isOld && view.data && status && (
+        <p class="notice warn">The figures below are old: they are the last that {status.node.name} reported.</p>
+      )}
+    </>
+  )
   if (!view.data || !status) return problem
-  const machines = machinesOf(view.data, status)
+  const machines = machinesOf(view.data, status, isOld)
   const [chosen] = route.value.rest
   if (chosen !== undefined)
     return (
@@ -37,13 +45,27 @@ export function Nodes(): JSX.Element {
       {problem}
       <Trouble status={status} />
       <JoinRequests />
-      <h2>Members {!excluded && <small>{`${online} of ${members.length} online`}</small>}</h2>
+      <h2>Members {!excluded && <small>{`${online} of ${members.length} ${isOld ? 'were ' : ''}online`}</small>}</h2>
       <Machines label="Members" machines={members} status={status} />
+      <p class="about">Items are those that you can find, so the private ones of other machines do not count.</p>
       {removed.length > 0 && (
         <details>
           <summary>{counted(removed.length, 'removed machine')}</summary>
           <p class="about">A removed machine joins again when it starts, unless you revoke it.</p>
           <Machines label="Removed" machines={removed} status={status} />
+        </details>
+      )}
+      {view.data.revoked.length > 0 && (
+        <details>
+          <summary>{counted(view.data.revoked.length, 'revoked machine')}</summary>
+          <Table label="Revoked" columns={['Machine', 'Revoked']}>
+            {view.data.revoked.map(({ at, id, name }) => (
+              <tr key={id}>
+                <td>{name}</td>
+                <td>{day(at)}</td>
+              </tr>
+            ))}
+          </Table>
         </details>
       )}
       {status.swarm.certificate.may_admit && !excluded && <Invite />}

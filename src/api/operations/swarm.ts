@@ -107,6 +107,7 @@ export const swarmOperations = [
         removed: z.boolean().describe('It was removed from the members, and joins again when it returns.'),
         certificate: Certificate.nullable(),
       }).describe('Admitted nodes that `nodes` lacks: they were removed, or not met since this node started.'),
+      revoked: list({ id: z.string(), name: z.string(), at: time }).describe('Revoked nodes, the latest first.'),
     },
     handle: async (_call, { facts, reports }) => {
       const stages = await reports.stages()

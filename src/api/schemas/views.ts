@@ -36,6 +36,8 @@ export interface StatusFacts extends NodeStatus {
     | undefined
   /** Returns the nodes whose certificates this node accepts. */
   readonly admitted: () => readonly { readonly id: string; readonly isGuest: boolean; readonly isRemoved: boolean }[]
+  /** Returns the revoked nodes whose certificates this node has, each with the time of its revocation. */
+  readonly revoked?: () => readonly { readonly id: string; readonly at: number }[]
   /** Other people whom this owner's items helped in the last seven days. */
   readonly peopleHelped: () => { readonly people: number; readonly item: string } | undefined
   readonly hiddenItems: () => number
@@ -216,7 +218,10 @@ export function nodesView(facts: StatusFacts, stages: ReadonlyMap<string, string
     }))
     .sort((a, b) => naturalOrder(a.name, b.name))
   const view = { id: node.id, name: node.name, health_score: facts.healthScore }
-  return { view, nodes, unreached, absent }
+  const revoked = (facts.revoked?.() ?? [])
+    .toSorted((a, b) => b.at - a.at)
+    .map(({ at, id }) => ({ id, name: nameOf(facts, id), at: iso(at) }))
+  return { view, nodes, unreached, absent, revoked }
 }
 
 /** Background jobs: `horizon`, which one node runs for the whole swarm, and this node's own. */
