@@ -10,6 +10,7 @@ export type Facet =
   | 'author'
   | 'visibility'
   | 'project'
+  | 'home'
   | 'package'
   | 'runtime'
   | 'os'

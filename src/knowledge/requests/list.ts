@@ -285,6 +285,7 @@ function facetsOf(
     ...(author === undefined ? [] : [byAuthor(nodesOfAuthor(node.trust, author))]),
     ...(input.node === undefined ? [] : [byAuthor(nodesNamed(node.trust, input.node))]),
     ...(project === undefined ? [] : [projectFacets(node, project)]),
+    ...(input.home?.length ? [input.home.map((key) => facet('home', key))] : []),
     ...(since === undefined && until === undefined ? [] : [timesOf(since, until)]),
   ]
 }

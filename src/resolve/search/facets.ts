@@ -16,7 +16,7 @@ interface DerivedFacets {
 }
 
 /** The fields that facets are made of. */
-type FacetFields = Pick<Item, 'applies' | 'scope' | 'tags'> & {
+type FacetFields = Pick<Item, 'applies' | 'origin' | 'scope' | 'tags'> & {
   readonly kind: string
   readonly provenance: Pick<Item['provenance'], 'at'> & Partial<Item['provenance']>
 }
@@ -26,13 +26,14 @@ const isCaptured = ({ agent, section_key: section, source }: FacetFields['proven
   source === 'capture' || (source === 'import' && agent !== undefined && section === undefined)
 
 export function facetsOf(item: FacetFields, { author, codes, languages, tools }: DerivedFacets): readonly string[] {
-  const { applies = {}, provenance, scope } = item
+  const { applies = {}, origin, provenance, scope } = item
   const day = dayText(clamp(provenance.at))
   const all: readonly (readonly [Facet, readonly (string | undefined)[]])[] = [
     ['kind', [item.kind]],
     ['author', [author]],
     ['visibility', [scope?.visibility ?? 'swarm']],
     ['project', [scope?.project]],
+    ['home', [scope?.project ?? origin?.project]],
     ['source', isCaptured(provenance) ? ['capture'] : []],
     ['year', [day.slice(0, 4)]],
     ['month', [day.slice(0, 7)]],

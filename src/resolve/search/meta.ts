@@ -78,7 +78,7 @@ export interface Sample {
 }
 
 /** Version of the documents: an index with another one is rebuilt. */
-export const DOCUMENT_VERSION = `${FINGERPRINT_VERSION}.99`
+export const DOCUMENT_VERSION = `${FINGERPRINT_VERSION}.100`
 
 const EMPTY: Meta = { v: 4, variants: [{ template: '', tool: '', params: [] }], words: '' }
 
