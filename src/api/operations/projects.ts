@@ -15,7 +15,9 @@ const Project = ProjectView.extend({
 })
 const exposedFixes = list({ id: z.string(), title: z.string(), why: z.string() })
 
-const pending = z.array(z.string()).describe('Names of the nodes that have not yet erased what was taken back.')
+const pending = z
+  .array(z.string())
+  .describe('Names of the nodes that have not yet erased what this one has erased or taken back.')
 
 const BY_VARIABLE = { team: false, reason: 'variable', why: 'MCP_SWARM_QUESTIONS is `local`' } as const
 

@@ -4,7 +4,6 @@ import { changing, type RequestContext, type WriteResult } from '../../node/engi
 import { following, type Revision, revisionId } from '../index.ts'
 import { checkedItem, readItem, visibilityOf } from '../items/index.ts'
 import { lastNumbers } from '../trust/index.ts'
-import { listOwnItems } from './additions.ts'
 import { liveItem, stale } from './edit.ts'
 import { writeRecord } from './outcomes.ts'
 import { hiddenItem, lastText, noItem } from './versions.ts'
@@ -133,9 +132,11 @@ function pendingNodes({ coordinator, members, name, self, trust }: RequestContex
     .sort((a, b) => naturalOrder(a.name, b.name))
 }
 
-/** Returns the names of the members that still have an item which this node has taken back. */
+/** Returns the names of the members that still have an item which this node has erased or taken back. */
 export function listWithdrawalsPending(node: RequestContext): { readonly pending: readonly string[] } {
-  const withdrawn = listOwnItems(node).filter(({ id, left }) => !left && node.trust.ledger.erasures.of(id).length > 0)
-  const nodes = withdrawn.flatMap(({ id }) => pendingNodes(node, id)).filter(({ id }) => id !== node.self)
+  const erased = new Set(
+    [...node.trust.ledger.erasures.all].flatMap(({ by, item }) => (by === node.self ? item : [])),
+  )
+  const nodes = [...erased].flatMap((item) => pendingNodes(node, item)).filter(({ id }) => id !== node.self)
   return { pending: [...new Set(nodes.map(({ id, name }) => name ?? id))].sort(naturalOrder) }
 }
