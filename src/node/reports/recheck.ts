@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import { isKnownFix } from '../../answer/items/index.ts'
 import { type Clock, Coalescer, type ItemId } from '../../common/index.ts'
 import type { Ask } from '../engine/index.ts'
@@ -8,6 +9,8 @@ import { BY_KEY, dayOf, type ErrorCounts, keyOfEvent } from './error-counts.ts'
 /** As many errors as a report shows, of as many days. */
 const ERRORS_MAX = 50
 const DAYS = 7
+/** Longest wait of a report; the next one has the rest. Milliseconds. */
+const WAIT_MS_MAX = 300
 
 interface RecheckParts {
   readonly ask: Ask
@@ -39,5 +42,5 @@ export function createRecheck({ ask, clock, errors, version }: RecheckParts): ()
     checked = present
   })
   // While the index cannot answer, a report shows the last known state.
-  return () => runs.run().catch(() => {})
+  return () => Promise.race([runs.run().catch(() => {}), sleep(WAIT_MS_MAX, undefined, { ref: false })])
 }
