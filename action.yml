@@ -38,7 +38,7 @@ runs:
 
     - id: restore
       if: steps.find.outputs.node != ''
-      uses: actions/cache/restore@v6
+      uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       with:
         path: ${{ runner.temp }}/${{ steps.find.outputs.program }}
         key: ${{ steps.find.outputs.program }}
@@ -58,14 +58,14 @@ runs:
         cp -R "$GITHUB_ACTION_PATH"/{dist,bin} "$PROGRAM"
 
     - if: steps.build.outcome == 'success'
-      uses: actions/cache/save@v6
+      uses: actions/cache/save@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       with:
         path: ${{ runner.temp }}/${{ steps.find.outputs.program }}
         key: ${{ steps.find.outputs.program }}
 
     # The fix that an earlier build showed, which this build reports as working if it passes.
     - if: inputs.node != '' && steps.find.outputs.shown != ''
-      uses: actions/cache/restore@v6
+      uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       with:
         path: ${{ runner.temp }}/${{ steps.find.outputs.shown }}
         key: ${{ steps.find.outputs.shown }}-${{ github.run_id }}-${{ github.run_attempt }}
@@ -96,7 +96,7 @@ runs:
         "$SWARM_CI_PROGRAM/bin/mcp-swarm" ci --cache-dir "$SWARM_CI_SHOWN" ${SWARM_CI_NODE:+--node "$SWARM_CI_NODE"} -- "${words[@]}"
 
     - if: ${{ !cancelled() && steps.run.outputs.keep == 'true' }}
-      uses: actions/cache/save@v6
+      uses: actions/cache/save@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       with:
         path: ${{ runner.temp }}/${{ steps.find.outputs.shown }}
         key: ${{ steps.find.outputs.shown }}-${{ github.run_id }}-${{ github.run_attempt }}

@@ -1,6 +1,7 @@
 import { firstChars, type ItemId, oneLine } from '../common/index.ts'
-import type { Table } from '../node/storage/index.ts'
+import type { LoggedError, Table } from '../node/storage/index.ts'
 import { redactOutput, withoutKeys } from '../privacy/safety/index.ts'
+import { failedTestOf, isRecognised, type Problem } from '../resolve/index.ts'
 import type { CaptureResult } from './reasons.ts'
 
 /** A failure, and what became of it. */
@@ -91,3 +92,10 @@ export class Captures {
     for (const one of this.#table.all()) if (one.item === item) this.#table.put(one.id, { ...one, item: by })
   }
 }
+
+/** Returns the errors of an output as the log of commands keeps them. */
+export const errorsIn = (problem: Problem): readonly LoggedError[] =>
+  [problem, ...problem.further].filter(isRecognised).flatMap((one) => {
+    const [{ message = '', tool = '' }, test] = [one.primary ?? {}, failedTestOf(one)]
+    return { tool, message: briefly(message), test: test && briefly(test) }
+  })

@@ -11,7 +11,7 @@ import {
   parsed,
   textIn,
 } from '../agents/clients/index.ts'
-import { type Fields, fields, isObject } from '../common/index.ts'
+import { type Fields, fields, isObject, firstChars, oneLine } from '../common/index.ts'
 import { showsError } from '../resolve/index.ts'
 
 /*
@@ -53,9 +53,20 @@ export const editedIn = (event: Fields): readonly string[] => CLIENTS.flatMap((o
 /** Returns whether the arguments of a shell tool ask to run the command outside the agent's sandbox. */
 export const leavesSandbox = (args: Fields): boolean => CLIENTS.some((one) => one.leavesSandbox?.(args))
 
-/** Returns `text` as the agent expects it. */
+/** Length of the line that the user sees. */
+const NOTE_CHARS = 140
+/** The words by which a text tells an agent where it comes from. */
+const SENDER = /^mcp-swarm[:,]? |, from mcp-swarm| \(information[^)]*\)/g
+
+/** Returns the start of an agent's text, as a line for its user. */
+function noteOf(text: string): string {
+  const note = `mcp-swarm told the agent: ${oneLine(text.replaceAll(SENDER, ''))}`
+  return note.length > NOTE_CHARS ? `${firstChars(note, NOTE_CHARS).replace(/ \S*$/, '')} …` : note
+}
+
+/** Returns `text` as the agent expects it. `systemMessage` is shown to the user, and not to the model. */
 export function hookAnswer(client: string | undefined, event: string, text: string): object {
-  const usual = { hookSpecificOutput: { hookEventName: event, additionalContext: text } }
+  const usual = { hookSpecificOutput: { hookEventName: event, additionalContext: text }, systemMessage: noteOf(text) }
   return CLIENTS.find(({ id }) => id === client)?.hookAnswer?.(text, usual) ?? usual
 }
 

@@ -28,10 +28,19 @@ export {
   placeOfError,
 } from './shell-line.ts'
 export { findAffectedFolders } from './subfolders.ts'
-export { type PastFix, pastFixes, type PastWay, pastWays, transcripts } from './transcripts.ts'
+export {
+  type PastFix,
+  pastFixes,
+  type PastRun,
+  pastRuns,
+  type PastWay,
+  pastWays,
+  type Transcript,
+  transcripts,
+} from './transcripts.ts'
 export { AGREED_TAG, fixOfWay, wayIn } from './ways/item.ts'
 export { adviceAmong, briefingOf, formIn, type WayAdvice, Ways } from './ways/ways.ts'
 export { isSource } from './file-kinds.ts'
-export { briefly, type CaptureEntry, Captures } from './captures.ts'
+export { briefly, type CaptureEntry, Captures, errorsIn } from './captures.ts'
 export { type WayEvent, WayResults } from './ways/results.ts'
-export type { Way } from './ways/difference.ts'
+export { holdsEverywhere, type Way } from './ways/difference.ts'

@@ -1,15 +1,25 @@
 import { statSync } from 'node:fs'
 import { isAbsolute } from 'node:path'
 import { AGENT_FOLDERS, CLIENTS, saysUserActed, type SessionEvent, timeOf, UNSEEN } from '../agents/clients/index.ts'
-import { type Fields, fields, HOUR_MS, readJson } from '../common/index.ts'
+import { type Fields, fields, HOUR_MS, readJson, rememberingWeakly } from '../common/index.ts'
 import { isWithin, readNewestLines, relativePath } from '../common/files/index.ts'
+import type { LoggedCommand } from '../node/storage/index.ts'
 import { type FileChange, findRoot } from '../repository/index.ts'
-import { failedTestOf, understand } from '../resolve/index.ts'
+import { failedTestOf, readTests, understand } from '../resolve/index.ts'
+import { errorsIn } from './captures.ts'
 import { type Cause, causeOf, changesOf } from './cause.ts'
 import { type Attempt, Failures, otherErrorsIn } from './failures.ts'
 import { isSource } from './file-kinds.ts'
 import { exitCodeIn, isUnfinished, leavesSandbox, looksFailed, NOT_STARTED, withoutWrapping } from './hook-forms.ts'
-import { type BareCommand, bareCommand, endByOutput, isLooking, isUpToDate, mentionsFailure } from './shell-line.ts'
+import {
+  type BareCommand,
+  bareCommand,
+  endByOutput,
+  isLooking,
+  isTrivial,
+  isUpToDate,
+  mentionsFailure,
+} from './shell-line.ts'
 import { type Command, isEditing } from './steps.ts'
 import { Attempts, errorIn } from './ways/attempts.ts'
 import type { Way } from './ways/difference.ts'
@@ -77,6 +87,9 @@ export interface PastFix {
   readonly cause: Cause
 }
 
+/** Reads the output of a failed command, once for all who ask. */
+const problemOf = rememberingWeakly(({ output }: PastCommand) => understand({ text: output, exitCode: 1 }))
+
 function endOf({ hasFailed, output }: PastCommand, bare: BareCommand): ReturnType<typeof endByOutput> {
   if (isUnfinished(output)) return 'unclear'
   return hasFailed ? 'failed' : bare.tail ? endByOutput(bare, output) : 'passed'
@@ -126,7 +139,7 @@ export async function pastWays(events: readonly Event[]): Promise<readonly PastW
       attempts.ran(bare.command)
       continue
     }
-    const error = errorIn(event.output, understand({ text: event.output, exitCode: 1 }))
+    const error = errorIn(event.output, problemOf(event))
     if (error)
       await attempts.failed({ ...error, ran: bare, at, failure: { ...bare, output: event.output } }, isEditedSince)
   }
@@ -159,7 +172,7 @@ export function pastFixes(events: readonly Event[]): readonly PastFix[] {
     const line = { ...given, command: bare.command, cwd: bare.cwd, session: 'past' }
     const period = { from: now, to: now, session: line.session, isUpToDate: isUpToDate(given.output) }
     if (end === 'failed') {
-      const read = understand({ text: given.output, exitCode: 1 })
+      const read = problemOf(given)
       if (read.detail.lacksError) return []
       const [root, since] = [findRoot(line.cwd), failures.passedAt(line)]
       const isOwn = upgradedAt < since && editsSince(since, root).some(({ file }) => isSource(file))
@@ -177,5 +190,30 @@ export function pastFixes(events: readonly Event[]): readonly PastFix[] {
       const cause = failure.doubt ?? (isOwnWork ? 'own-work' : causeOf(made, steps, failure.output))
       return typeof cause === 'string' ? [] : [{ failure: { ...failure.ran, output: failure.output }, cause }]
     })
+  })
+}
+
+/** A past command. `recovered`: the tests that failed when it last ran, although nothing has happened since. */
+export interface PastRun extends Pick<LoggedCommand, 'at' | 'errors' | 'session'> {
+  readonly cwd: string
+  readonly recovered: readonly string[]
+}
+
+/** Lists the commands of one session, without their output. */
+export function pastRuns(events: readonly Event[], session: string): readonly PastRun[] {
+  let failed: (BareCommand & { readonly output: string }) | undefined
+  return events.flatMap((event) => {
+    if ('command' in event && isLooking(event.command)) return []
+    const before = failed
+    failed = undefined
+    if (!('command' in event)) return []
+    const bare = bareCommand(event)
+    const end = endOf(event, bare)
+    if (end === 'failed') failed = { ...bare, output: event.output }
+    const isRetry = end === 'passed' && before?.command === bare.command && before.cwd === bare.cwd
+    const recovered = isRetry ? readTests(before.output).failed.map(({ name }) => name) : []
+    // A slice of a string would keep the whole session in memory.
+    const errors = end === 'failed' && !isTrivial(bare.command) ? errorsIn(problemOf(event)) : undefined
+    return structuredClone({ at: event.at, session, cwd: bare.cwd, errors, recovered })
   })
 }

@@ -293,7 +293,7 @@ const remoteFailure = (error: unknown, { url }: RemoteNode): unknown =>
     ? new SwarmError(
         'SWARM_NO_NODE',
         `${url.origin} does not answer: ${error.message}`,
-        'Check SWARM_URL, and NODE_EXTRA_CA_CERTS for a certificate of the node itself.',
+        'Check SWARM_URL, the hosts that a proxy allows, and NODE_EXTRA_CA_CERTS for a certificate of the node itself.',
       )
     : error
 

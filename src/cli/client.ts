@@ -47,7 +47,7 @@ import {
 } from '../repository/index.ts'
 import { importAlone } from './frequent.ts'
 import { plain, say, UNSET_VARIABLE, wrongUsage } from './print.ts'
-import { systemFolder, type Unit, unitAt, unitCommand, unitFor } from './units.ts'
+import { describeOnMac, isMac, systemFolder, type Unit, unitAt, unitCommand, unitFor } from './units.ts'
 
 /** Flags of every command. */
 export interface Common {
@@ -102,7 +102,9 @@ export interface LocalNode {
   readonly paths: NodePaths
   readonly holder: Holder | undefined
   /** Set if the node does not run, and this process answers in its place. `hasTeam`: the node in SWARM_URL has helped. */
-  readonly absent?: { readonly error: SwarmError; readonly state: StatePaths; hasTeam?: boolean | undefined }
+  absent?: { readonly error: SwarmError; readonly state: StatePaths; hasTeam?: boolean | undefined }
+  /** Set by `answeringNode`: the node becomes `absent` when a sandbox denies its socket. */
+  readonly ifDenied?: StatePaths
 }
 
 export const stateOf = ({ stateDir }: Common): StatePaths => statePaths(process.env, stateDir)
@@ -221,12 +223,14 @@ export async function hiddenNodes(state: StatePaths): Promise<readonly LocalNode
  * If none runs, the result is `absent`: `call` answers errors and goals from the checkout, and refuses the rest.
  */
 export async function answeringNode(common: Common): Promise<LocalNode> {
-  const node = pickNode(common)
-  if (hasHiddenHolder(node.paths.lock) && !runsElsewhere(node)) return node
-  return findRunningNode(common).catch((error: unknown) => {
+  const [node, state] = [pickNode(common), stateOf(common)]
+  if (hasHiddenHolder(node.paths.lock) && !runsElsewhere(node)) return { ...node, ifDenied: state }
+  try {
+    return { ...(await findRunningNode(common)), ifDenied: state }
+  } catch (error) {
     if (!(error instanceof SwarmError) || error.code !== 'SWARM_NO_NODE') throw error
-    return { ...node, absent: { error, state: stateOf(common) } }
-  })
+    return { ...node, absent: { error, state } }
+  }
 }
 
 /** Says in one line that an answer was made without a node. */
@@ -381,7 +385,13 @@ export async function call<Route extends RouteName>(
     if (problem) throw fromProblem(problem)
     if (reply) return reply as Reply<Route>
   }
-  const text = await textOf(await send(node, route, asked)).catch((error: unknown) => {
+  const wasAbsent = node.absent !== undefined
+  const response = await send(node, route, asked).catch((error: unknown) => {
+    if (wasAbsent || !node.ifDenied || !(error instanceof SwarmError) || error.next !== OUTSIDE) throw error
+    node.absent = { error, state: node.ifDenied }
+  })
+  if (!response) return call(node, route, asked)
+  const text = await textOf(response).catch((error: unknown) => {
     throw unreachable(error, node)
   })
   return JSON.parse(text) as Reply<Route>
@@ -474,9 +484,10 @@ export function fromProblem({ code, detail, errors = [], next, similar = [] }: P
 /** Returns whether no process listens on the socket. */
 const isNotListening = (error: unknown): boolean => ['ENOENT', 'ECONNREFUSED'].includes(codeOf(error))
 
-/** Returns how often the node's process has run, if Ctrl-Z or SIGSTOP has stopped it. Undefined outside Linux. */
+/** Returns how much the node's process has run, if Ctrl-Z or SIGSTOP has stopped it. */
 function readStoppedAfter({ paths }: LocalNode): string | undefined {
   const holder = readHolder(paths.lock)
+  if (holder && isMac()) return /^T\S*\s+(.+)/.exec(describeOnMac(holder.pid, 'state=,time='))?.[1]
   return holder && /^State:\tT.*^voluntary_ctxt_switches:\t(\d+)/ms.exec(readText(`/proc/${holder.pid}/status`))?.[1]
 }
 
@@ -580,7 +591,7 @@ export function httpCall(asked: HttpCall): Promise<IncomingMessage> {
       method,
       path,
       headers: { host: isRemote ? socketPath.host : 'localhost', ...connection, ...headers, ...length },
-      // Only the global agent follows NODE_USE_ENV_PROXY, and limits the time to connect (5 s).
+      // Only the global agent uses a proxy, and limits the time to connect (5 s).
       agent: agent ?? (isRemote ? undefined : false),
       signal,
     },

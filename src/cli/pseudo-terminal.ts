@@ -7,9 +7,10 @@ import { readText } from '../common/files/index.ts'
 import { quote, throughShell } from './environment.ts'
 import { findProgram } from './launcher.ts'
 import { say } from './print.ts'
+import { describeOnMac, isMac } from './units.ts'
 import { usersEnvironment } from './windows.ts'
 
-/* Runs a command in a pseudo-terminal of `script` (util-linux), so that colours and prompts work although its output is read. */
+/* Runs a command in a pseudo-terminal of `script`, so that colours and prompts work although its output is read. */
 
 export interface Started {
   readonly child: ChildProcess
@@ -34,6 +35,10 @@ const asJob = (command: string): string =>
 
 /** Returns true after `&` or `bg`. The kernel would then suspend `script`, which changes the mode of the terminal. */
 export function isInBackground(): boolean {
+  if (isMac()) {
+    const [own, shown] = describeOnMac(process.pid, 'pgid=,tpgid=').split(/\s+/)
+    return own !== shown
+  }
   const stat = readText('/proc/self/stat')
   // The fields after the command name; see proc_pid_stat(5).
   const [, , group, , , foreground] = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
@@ -59,10 +64,11 @@ const stty = (argument: string): string =>
  */
 export function spawnAtTerminal(script: string, words: readonly string[]): Started {
   const { env, line: command } = throughShell(words, usersEnvironment())
-  const bash = findProgram('bash')
+  // The bash of macOS is too old for `asJob`, so Ctrl-Z is ignored there.
+  const bash = isMac() ? undefined : findProgram('bash')
   const line = bash ? `exec ${quote(bash)} -mc ${quote(asJob(command))} bash` : command
   const normalMode = stty('-g')
-  const child = spawn(script, ['-qefc', line, '/dev/null'], {
+  const child = spawn(script, isMac() ? ['-q', '/dev/null', '/bin/sh', '-c', line] : ['-qefc', line, '/dev/null'], {
     stdio: ['inherit', 'pipe', 'inherit', bash ? 'pipe' : 'ignore'],
     env: { ...env, SHELL: bash ?? '/bin/sh' },
   })

@@ -6,6 +6,8 @@ import { plain, say, wrongUsage } from './print.ts'
 
 /* The node on another machine that hooks and `mcp` use instead of a local one. */
 
+const LOOPBACK = /^(?:localhost|127\.[\d.]+|\[::1\])$/
+
 export interface RemoteNode {
   /** Without a user, a password and a path. */
   readonly url: URL
@@ -32,5 +34,8 @@ export function findRemoteNode(flags: Common, folder?: string): RemoteNode | und
       'SWARM_URL is set, but SWARM_API_KEY has no key',
       'Make one on that node with `mcp-swarm keys new --label agent --scope contribute`.',
     )
-  return { url: new URL(new URL(address).origin), key }
+  const url = new URL(new URL(address).origin)
+  // In the clouds of agents, the proxy in HTTPS_PROXY is the only way out.
+  if (!LOOPBACK.test(url.hostname)) process.getBuiltinModule('node:http').setGlobalProxyFromEnv()
+  return { url, key }
 }

@@ -60,7 +60,11 @@ export async function report(node: LocalNode, ended: EndedRun): Promise<Reply<'P
   }
   const text = code === 0 ? { summary: lastChars(output, SUMMARY_CHARS) } : { output }
   const body = { command: firstChars(command, COMMAND_CHARS), started, exit_code: code, ...text }
-  return call(node, 'POST /v1/runs', { timeoutMs: FIX_MS_MAX, headers: environmentHeader(), body })
+  const asked = { timeoutMs: FIX_MS_MAX, headers: environmentHeader(), body }
+  return call(node, 'POST /v1/runs', asked).catch((error: unknown) => {
+    if (!node.absent) throw error
+    return report(node, ended)
+  })
 }
 
 /** Waits until the node has read the project after a failure, or says what it has captured after a success. */

@@ -24,6 +24,12 @@ export const WRITTEN = '# Written by `mcp-swarm service install`.'
 
 export const isMac = (): boolean => process.platform === 'darwin'
 
+/** Returns columns of `ps` for a process, since macOS has no /proc. */
+export function describeOnMac(pid: number, columns: string): string {
+  const { spawnSync } = process.getBuiltinModule('node:child_process')
+  return spawnSync('/bin/ps', ['-o', columns, '-p', `${pid}`], { encoding: 'utf8' }).stdout?.trim() ?? ''
+}
+
 const agentsFolder = (): string => join(homedir(), 'Library/LaunchAgents')
 
 export const plistFile = (name: string): string => join(agentsFolder(), `${name}.plist`)

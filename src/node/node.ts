@@ -19,7 +19,7 @@ import { openModules } from './modules.ts'
 import { AwaitedFixes, type Reports } from './reports/index.ts'
 import { type OwnProjects, wayOfRequests } from './requests.ts'
 import { handOver, startEngine, stopEngine } from './start-engine.ts'
-import { type FolderLoss, prepareFolders, watchFolder } from './state-dir.ts'
+import { chooseSocket, type FolderLoss, prepareFolders, watchFolder } from './state-dir.ts'
 import { statusFacts } from './status-facts.ts'
 import { openData } from './stores.ts'
 import { admit } from './swarm-entry.ts'
@@ -78,6 +78,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   process.umask(0o077)
   prepareFolders(state, paths)
   onStop(await lockNode(paths, name))
+  chooseSocket(paths)
   onStop(noteStateDir(state.root))
 
   const tables = async (): Promise<ReturnType<typeof tablesOf>> => {

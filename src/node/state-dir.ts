@@ -15,6 +15,7 @@ import { dirname } from 'node:path'
 import { codeOf, type NodeId, type OriginId, originId, orUndefined, SwarmError } from '../common/index.ts'
 import {
   makeDirectory,
+  newSocket,
   type NodePaths,
   readText,
   stateError,
@@ -28,17 +29,33 @@ import { systemTimers } from '../swarm/network/index.ts'
  * reason.
  */
 export function prepareFolders(state: StatePaths, paths: NodePaths): void {
-  // A named pipe is in no folder.
-  const place = process.platform === 'win32' ? paths.dir : dirname(paths.socket)
-  for (const dir of [state.root, state.nodes, state.registry, paths.dir, place]) {
-    try {
-      makeDirectory(dir)
-      accessSync(dir, constants.W_OK | constants.X_OK)
-    } catch (error) {
-      throw stateError(dir, error)
-    }
+  for (const dir of [state.root, state.nodes, state.registry, paths.dir]) prepareFolder(dir)
+}
+
+function prepareFolder(dir: string): void {
+  try {
+    makeDirectory(dir)
+    accessSync(dir, constants.W_OK | constants.X_OK)
+  } catch (error) {
+    throw stateError(dir, error)
   }
-  if (place !== paths.dir) refuseShared(place)
+}
+
+/** Chooses the node's socket, and records it if it is outside the node's folder. Call it with the lock. */
+export function chooseSocket({ address, dir }: NodePaths): void {
+  const socket = newSocket(dir)
+  if (dirname(socket) === dir) return
+  const isPipe = process.platform === 'win32'
+  if (!isPipe) {
+    prepareFolder(dirname(socket))
+    refuseShared(dirname(socket))
+  }
+  try {
+    writeFileSync(address, JSON.stringify({ folder: dir, pid: process.pid, socket }), { mode: 0o600 })
+  } catch (error) {
+    // On a full disk, commands with the same TMPDIR still find the socket.
+    if (isPipe) throw stateError(address, error)
+  }
 }
 
 /** A socket outside the state directory is in /tmp, where another user could have created the folder first. */

@@ -3,13 +3,14 @@
  * ../shared/agents. Every agent has a home of its own and a network that is the loopback interface alone.
  *
  *   node test/agents/try.ts [AGENT...] [--hook] [--cold] [--task] [--scope project|none] [--plugin] [--absent] [--remote]
- *                            [--page] [--bin FOLDER] [--keep]
+ *                            [--page] [--powershell] [--bin FOLDER] [--keep]
  *
  * --hook: the agent does not ask, the fix has to reach it by the hook. --cold: no node runs when the agent starts.
  * --task: the prompt also asks for a feature, whose precedent has to reach the model.
  * --plugin: the plugin is installed too, or alone with `--scope none`. --absent: the agent's PATH lacks mcp-swarm, so
  * it must work as if these files were not there. --remote: the agent has no node, only SWARM_URL and a key.
  * --page: the agent's machine has never had a node, and a colleague has committed the fix as a page.
+ * --powershell: the hooks run in `pwsh`, as on Windows, and the project has those of Claude Code too.
  * --bin: the folder of an installed mcp-swarm, instead of this checkout.
  * Needs `unshare`, `ip`, and the agents on the PATH; those that are not there are left out. Exit code 0: all repaired it.
  */
@@ -20,6 +21,7 @@ import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { parseArgs } from 'node:util'
+import { shellWord } from '../../src/common/index.ts'
 import { commitEndpoints } from '../support/shop-history.ts'
 import { CLIENT_MS_MAX, MODEL_PORT, modelFolder, type RealClient, realClients, TASK } from './clients.ts'
 import { offline } from './offline.ts'
@@ -37,6 +39,7 @@ const { positionals, values: flags } = parseArgs({
     absent: { type: 'boolean', default: false },
     remote: { type: 'boolean', default: false },
     page: { type: 'boolean', default: false },
+    powershell: { type: 'boolean', default: false },
     bin: { type: 'string', default: join(root, 'bin') },
     keep: { type: 'boolean', default: false },
   },
@@ -63,6 +66,16 @@ interface Result {
   readonly isReported: boolean
   /** Files that `disconnect` did not restore. */
   readonly left: readonly string[]
+}
+
+function giveHooksToPowerShell(file: string): void {
+  if (!file.endsWith('.json')) return
+  const settings: unknown = JSON.parse(readFileSync(file, 'utf8'), (key, value) =>
+    key === 'command' && String(value).includes('mcp-swarm hook')
+      ? `pwsh -NoProfile -Command ${shellWord(value)}`
+      : value,
+  )
+  writeFileSync(file, JSON.stringify(settings, null, 2))
 }
 
 async function tryAgent(agent: string, folder: string, mock: string): Promise<Result> {
@@ -130,6 +143,10 @@ async function tryAgent(agent: string, folder: string, mock: string): Promise<Re
     const textOf = (file: string): string | undefined => (existsSync(file) ? readFileSync(file, 'utf8') : undefined)
     const before = files.map(textOf)
     connect('--no-test')
+    if (flags.powershell) {
+      swarm('connect', 'claude', '--scope', 'project', '--no-test')
+      for (const file of new Set([...files, join(project, '.claude/settings.json')])) giveHooksToPowerShell(file)
+    }
     const connected = files.map(textOf)
     if (flags.cold) swarm('stop')
 

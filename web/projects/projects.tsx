@@ -117,7 +117,6 @@ function ProjectRow({
 function Sent({ name }: { readonly name: string }): JSX.Element {
   const { data, error } = useApi<Reply<'GET /v1/project/shared'>>(
     `/v1/project/shared?project=${encodeURIComponent(name)}`,
-    null,
   )
   if (!data) return <Problem error={error} />
   return (

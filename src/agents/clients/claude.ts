@@ -19,6 +19,7 @@ import { commandHook, dotFolder, fileOf, hooksAt, json, SERVER_NAME, stdioEntry,
 
 const HOME = dotFolder('.claude', 'CLAUDE_CONFIG_DIR')
 const INSTRUCTIONS = ['CLAUDE.md', join('.claude', 'CLAUDE.md'), 'CLAUDE.local.md']
+const EVENTS = ['PreToolUse', 'PostToolUse', 'PostToolUseFailure', 'UserPromptSubmit', 'SubagentStart']
 const READING_TOOLS = ['resolve_error', 'guide_feature', 'recall']
 
 export const claude: Client = {
@@ -70,7 +71,7 @@ function hooks(scope: ClientScope, place: ClientPlace, hook: HookCommand): reado
   const own = commandHook(hook())
   const afterReading = { matcher: 'Read', hooks: [{ ...own, if: 'Read(//**/tasks/*.output)' }] }
   return [
-    ...hooksAt(file, ['PreToolUse', 'PostToolUse', 'PostToolUseFailure', 'UserPromptSubmit'], 'Bash', own),
+    ...hooksAt(file, EVENTS, 'Bash|PowerShell', own),
     { file, format: 'json', path: ['hooks', 'PostToolUse'], entry: afterReading, position: 1 },
   ]
 }
@@ -121,7 +122,7 @@ function eventsIn(lines: readonly Fields[]): readonly SessionEvent[] {
     if (!known) return []
     if (mayEdit(known.call)) return [UNSEEN]
     const [input, hasFailed, at] = [fields(known.call['input']), part['is_error'] === true, line['timestamp']]
-    if (known.call['name'] === 'Bash') {
+    if (/^(?:Bash|PowerShell)$/.test(textOf(known.call['name']))) {
       const { cwd, gitBranch } = known.line
       const switched = branch !== undefined && gitBranch !== branch ? [UNSEEN] : []
       branch = gitBranch

@@ -33,7 +33,7 @@ export const copilot: Client = {
     return {
       tool_response: response,
       // Copilot CLI waits 30 s for a command. `read_bash` brings the rest.
-      reads_background: event['tool_name'] === 'read_bash' || undefined,
+      reads_background: /^read_(?:bash|powershell)$/.test(textIn(event['tool_name'])) || undefined,
       background_id: /^<(?:command [a-z ]+ )?shellId: (\w+)/m.exec(textIn(response))?.[1],
     }
   },
@@ -71,9 +71,10 @@ export function copilotHooks(scope: ClientScope, place: ClientPlace, hook: HookC
   const entry = commandHook(hook('copilot'))
   const hooks = {
     SessionStart: [entry],
-    PreToolUse: [{ ...entry, matcher: 'Bash|bash' }],
+    SubagentStart: [entry],
+    PreToolUse: [{ ...entry, matcher: 'Bash|bash|powershell' }],
     // Copilot CLI runs the edits and commands of one turn at the same time.
-    PostToolUse: [{ ...entry, matcher: 'Bash|bash|read_bash|Edit|Write' }],
+    PostToolUse: [{ ...entry, matcher: 'Bash|bash|powershell|read_bash|read_powershell|Edit|Write' }],
   }
   return [
     { file: join(folder, 'hooks', 'mcp-swarm.json'), text: `${JSON.stringify({ version: 1, hooks }, null, 2)}\n` },

@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { type Fields, fields } from '../../common/index.ts'
 import type { Client } from './client.ts'
 import { first, parsed, textIn } from './events.ts'
-import { dotFolder, fileOf, HOOK_S_MAX, json, plainEntry } from './settings.ts'
+import { dotFolder, fileOf, HOOK_S_MAX, json, plainEntry, withOpenFolder } from './settings.ts'
 
 const HOME = dotFolder('.cursor')
 
@@ -11,7 +11,8 @@ export const cursor: Client = {
   title: 'Cursor',
   programs: ['cursor', 'cursor-agent'],
   folders: (place) => [HOME.of(place)],
-  entry: (scope, place, server) => json(fileOf(HOME, scope, place, 'mcp.json'), ['mcpServers'], plainEntry(server)),
+  entry: (scope, place, server) =>
+    json(fileOf(HOME, scope, place, 'mcp.json'), ['mcpServers'], plainEntry(withOpenFolder(server))),
   hooks: (scope, place, hook) =>
     ['sessionStart', 'preToolUse', 'postToolUse', 'postToolUseFailure'].map((event) => ({
       file: fileOf(HOME, scope, place, 'hooks.json'),
@@ -37,9 +38,9 @@ export const cursor: Client = {
 
 /**
  * Cursor reads the output of a hook before a command as a permission: an empty one may block the command, and "allow" may
- * skip the user's approval. After exit code 1 it decides as it would without the hook.
+ * skip the user's approval. After exit code 1 it decides as it would without the hook. The command may end in a comment.
  */
-const withoutDecision = (command: string): string => `{ ${command}; } >/dev/null; exit 1`
+const withoutDecision = (command: string): string => `{ ${command}\n} >/dev/null; exit 1`
 
 /** Returns whether an event comes from Cursor, which runs Claude Code's hooks as well as its own. */
 export const isOfCursor = (event: Fields): boolean => 'workspace_roots' in event

@@ -65,12 +65,13 @@ function findFallbacks(file: string, place: ClientPlace, isOfUser: boolean): rea
 const plugin = (command: string): string => `import { exec } from 'node:child_process'
 
 const command = ${JSON.stringify(command)}
+const shell = process.platform === 'win32' ? 'powershell.exe' : '/bin/sh'
 // OpenCode 1 loads a copy of this file from each of its folders, and only one may report a call.
 const { reported, started } = (globalThis.mcpSwarm ??= { reported: new WeakSet(), started: new Map() })
 
 async function post(event) {
   const answer = await new Promise((resolve) => {
-    const { stdin } = exec(command, (_error, stdout) => resolve(stdout))
+    const { stdin } = exec(command, { shell }, (_error, stdout) => resolve(stdout))
     stdin.on('error', () => {}).end(JSON.stringify(event))
   })
   return JSON.parse(answer || '{}').hookSpecificOutput?.additionalContext

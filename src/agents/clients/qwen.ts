@@ -11,7 +11,7 @@ export const qwen: Client = {
     'Qwen Code',
     HOME,
     'QWEN.md',
-    ['PreToolUse', 'PostToolUse', 'PostToolUseFailure', 'UserPromptSubmit'],
+    ['PreToolUse', 'PostToolUse', 'PostToolUseFailure', 'UserPromptSubmit', 'SubagentStart'],
     HOOK_S_MAX,
   ),
   output: { unfinished: [/Background shell started/] },

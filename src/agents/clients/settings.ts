@@ -4,15 +4,20 @@ import type { ClientPlace, ClientScope, EntryTarget, Home, ServerEntry } from '.
 /* Parts of settings that several clients have in common. */
 
 /** Matches our hook command, wherever the program is installed. */
-export const HOOK = /\/\/localhost\/v1\/hooks\b|mcp-swarm\S* hook\b/
+export const HOOK = /\/\/localhost\/v1\/hooks\b|mcp-swarm\S* hook\b|main\.js\S* hook (?:--client \w+ )?--state-dir /
 
 /** The key of the entry, and its name in every client. */
 export const SERVER_NAME = 'mcp-swarm'
 /** Time after which a client ends a hook. Above the hook's own limits: 0.3 s, or 13 s for a node that is starting. Seconds. */
 export const HOOK_S_MAX = 15
 
-/** Variables with the address of a node on another machine, its API key and its certificate. */
-export const REMOTE_VARIABLES = ['SWARM_URL', 'SWARM_API_KEY', 'NODE_EXTRA_CA_CERTS'] as const
+/** Variables with the address of a node on another machine, its API key, its certificate and the proxy before it. */
+export const REMOTE_VARIABLES: readonly string[] = [
+  'SWARM_URL',
+  'SWARM_API_KEY',
+  'NODE_EXTRA_CA_CERTS',
+  ...['HTTPS_PROXY', 'HTTP_PROXY', 'NO_PROXY'].flatMap((name) => [name, name.toLowerCase()]),
+]
 
 export const withEnv = (server: ServerEntry, key = 'env'): object =>
   Object.keys(server.env).length > 0 ? { [key]: server.env } : {}
@@ -22,6 +27,12 @@ export const plainEntry = (server: ServerEntry): Readonly<Record<string, unknown
   ...withEnv(server),
 })
 export const stdioEntry = (server: ServerEntry): object => ({ type: 'stdio', ...plainEntry(server) })
+/** Tells the server an editor's folder, since MCP 2026-07-28 has no roots. The editor fills in the variable. */
+export const withOpenFolder = (server: ServerEntry): ServerEntry => ({
+  ...server,
+  // oxlint-disable-next-line no-template-curly-in-string
+  env: { ...server.env, WORKSPACE_FOLDER_PATHS: '${workspaceFolder}' },
+})
 export const commandHook = (command: string): object => ({ type: 'command', command, timeout: HOOK_S_MAX })
 
 export const json = (file: string, path: readonly string[], entry: EntryTarget['entry']): EntryTarget => ({

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import type { Client, ClientPlace } from './client.ts'
 import { copilotHooks, copilotInstructions, savedIn } from './copilot.ts'
 import { textIn } from './events.ts'
-import { json, stdioEntry } from './settings.ts'
+import { json, stdioEntry, withOpenFolder } from './settings.ts'
 
 /** VS Code tools whose `command` argument is not a shell command. VS Code runs hooks after every tool. */
 const NO_SHELL: ReadonlySet<unknown> = new Set(['memory', 'send_to_terminal'])
@@ -45,7 +45,8 @@ export const vscode: Client = {
     json(
       scope === 'user' ? join(findCodeHomes(place)[0], 'mcp.json') : join(place.project, '.vscode', 'mcp.json'),
       ['servers'],
-      stdioEntry(server),
+      // A user's entry with that variable would fail in a window without a folder.
+      stdioEntry(scope === 'user' ? server : withOpenFolder(server)),
     ),
   otherFiles: (place) => findCodeHomes(place).flatMap(findCodeFiles).slice(1),
   hooks: copilotHooks,

@@ -18,6 +18,6 @@ export {
 } from './files.ts'
 export { hasHooks, inspect, isConnected } from './inspect.ts'
 export { pluginFiles } from './plugin.ts'
-export { NO_TOOLS, PORTABLE } from './portable.ts'
+export { hookOnWindows, NO_TOOLS, PORTABLE } from './portable.ts'
 export { findProjectFileWith } from './project-files.ts'
 export { type SelfTestResult, tryServer } from './self-test.ts'

@@ -13,10 +13,14 @@ export interface SelfTestResult {
   readonly hook: string
 }
 
-const WAIT_MS = 20_000
+/** The server may have to start the node first, for which it waits 30 s itself. Milliseconds. */
+const WAIT_MS = 90_000
 /** An error with a built-in fix, so that the test shows a real answer on the first day. */
 const SAMPLE =
   'Error: listen EADDRINUSE: address already in use :::3000\n    at Server.setupListenHandle [as _listen2] (node:net:1872:16)'
+
+const inShell = (line: string): readonly [program: string, args: readonly string[]] =>
+  process.platform === 'win32' ? ['powershell', ['-NoProfile', '-Command', line]] : ['/bin/sh', ['-c', line]]
 
 /** Sends a sample failure to the hook. Throws if the hook fails or prints invalid JSON. */
 function tryHook(command: string, project: string): string {
@@ -26,7 +30,7 @@ function tryHook(command: string, project: string): string {
     error: SAMPLE,
     agent: TEST_AGENT,
   }
-  const output = execFileSync('/bin/sh', ['-c', command], {
+  const output = execFileSync(...inShell(command), {
     cwd: project,
     input: JSON.stringify(event),
     encoding: 'utf8',
@@ -45,6 +49,10 @@ interface Reply {
   }
 }
 
+/** Returns the first line of the server's log that is no mere note. */
+const faultIn = (log: string): string | undefined =>
+  log.split('\n').find((line) => line.trim() !== '' && !/^mcp-swarm mcp: (?:started|uses) node/.test(line))
+
 /** Starts the server as a client does, without the user's other variables, and calls it. */
 export async function tryServer({ args, command, env, hook }: ServerEntry, project: string): Promise<SelfTestResult> {
   const passed = ['HOME', 'PATH', 'USERPROFILE', 'APPDATA', 'SystemRoot', ...REMOTE_VARIABLES]
@@ -56,7 +64,7 @@ export async function tryServer({ args, command, env, hook }: ServerEntry, proje
   child.stdin.on('error', () => {})
   const ended = new Promise<never>((_, reject) => {
     child.on('error', reject)
-    child.on('close', () => reject(new Error(stderr.trim().split('\n')[0] || `${command} ended without an answer`)))
+    child.on('close', () => reject(new Error(faultIn(stderr) ?? `${command} ended without an answer`)))
   })
   ended.catch(() => {})
   const replies = createInterface({ input: child.stdout })[Symbol.asyncIterator]()

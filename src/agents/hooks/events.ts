@@ -49,13 +49,14 @@ export function createEventHandler(parts: HookParts): (call: HookCall) => Promis
   const logError = errorLogger(parts)
   const prompts = createPromptHandler(parts)
   const starts = new RecentMap<string, Start>(STARTS_MAX)
-  const preloaded = new RecentMap<string | undefined, true>(SESSIONS_MAX)
+  const preloaded = new RecentMap<string, true>(SESSIONS_MAX)
 
   const handleEvent = async (call: HookCall): Promise<void> => {
     const { command, event } = call
     const { hook_event_name: name } = event
     if (name === 'SessionStart') return startSession(call)
-    if (!preloaded.get(event.session_id)) startLate(call).catch(logError)
+    if (name === 'SubagentStart') return startSubagent(call)
+    if (!preloaded.get(call.sessionKey)) startLate(call).catch(logError)
     call.session.named(`${event.prompt ?? command ?? ''} ${String(event.tool_input?.['file_path'] ?? '')}`)
     if (PROMPT.test(name)) return prompts.handle(call)
     if (event['reads_background'] === true && isTrivial(command ?? '')) return afterReading(call)
@@ -73,7 +74,14 @@ export function createEventHandler(parts: HookParts): (call: HookCall) => Promis
     await brief(call, hasLostContext)
   }
 
-  /** Makes up for a missed SessionStart: an agent that starts the node sends it before the node runs. */
+  /** A subagent has a context of its own, also where its events have no id of their own. */
+  const startSubagent = async (call: HookCall): Promise<void> => {
+    preloaded.set(call.sessionKey, true)
+    const all = call.folder === undefined ? [] : await ways.briefing(call.folder)
+    call.say(briefingText(all, { ...listenerOf(parts, call), hasSeen: () => false }))
+  }
+
+  /** Makes up for a missed start: an agent that starts the node sends it before the node runs, and some send none for subagents. */
   const startLate = async (call: HookCall): Promise<void> => {
     await preload(call)
     if (call.event.session_id) await brief(call)
@@ -91,8 +99,8 @@ export function createEventHandler(parts: HookParts): (call: HookCall) => Promis
   }
 
   /** Warms up the node after the answer, and loads the lockfiles and the history of a session's project. */
-  const preload = async ({ event, folder, isDelivered }: HookCall): Promise<void> => {
-    preloaded.set(event.session_id, true)
+  const preload = async ({ folder, isDelivered, sessionKey }: HookCall): Promise<void> => {
+    preloaded.set(sessionKey, true)
     await isDelivered
     warmUp(askAgain)
     if (folder === undefined) return

@@ -1,6 +1,7 @@
+import { readdir } from 'node:fs/promises'
 import { z } from 'zod'
 import { count, list, project } from '../../answer/schemas/index.ts'
-import { asSwarmError, badInput, projectName } from '../../common/index.ts'
+import { asSwarmError, badInput, codeOf, projectName } from '../../common/index.ts'
 import { keptByFile, ProjectView } from '../../privacy/projects/index.ts'
 import { readProjectSettings } from '../../repository/index.ts'
 import { folderOf } from '../http/index.ts'
@@ -41,6 +42,18 @@ export const projectsOperations = [
       await parts.ensureAdopted().catch(() => {})
       return viewFor(parts, request, await nameOf(parts, request, query.project))
     },
+  }),
+  operation('GET /v1/project/access', {
+    summary: "Check that the node can read the caller's folder.",
+    scope: 'admin',
+    answer: {
+      error: z.string().nullable().describe('The code of the failure, such as `EPERM`.'),
+      program: z.string().describe('The program that needs the permission.'),
+    },
+    handle: async ({ request }) => ({
+      error: await readdir(folderOf(request) ?? '/').then(() => null, codeOf),
+      program: process.execPath,
+    }),
   }),
   operation('PUT /v1/project', {
     summary: 'Share a project with the team, or keep it on this machine.',

@@ -9,6 +9,8 @@ const OBSTACLES_MAX = 5
 /** After a longer pause, the agent was presumably not at work. Milliseconds. */
 const PAUSE_MS_MAX = 15 * 60_000
 
+type Ran = Pick<LoggedCommand, 'at' | 'errors' | 'session' | 'startedAt'>
+
 export interface Obstacle {
   readonly message: string
   readonly sessions: number
@@ -18,8 +20,8 @@ export interface Obstacle {
 }
 
 /** Returns the errors of many sessions, the costliest first. `fixed`: messages for which a fix or a way has worked. */
-export function obstaclesIn(commands: readonly LoggedCommand[], fixed: ReadonlySet<string>): readonly Obstacle[] {
-  const startOf = ({ at, startedAt = at }: LoggedCommand): number => startedAt
+export function obstaclesIn(commands: readonly Ran[], fixed: ReadonlySet<string>): readonly Obstacle[] {
+  const startOf = ({ at, startedAt = at }: Ran): number => startedAt
   const failures = [...Map.groupBy(commands, ({ session }) => session)].flatMap(([session, all]) =>
     all.flatMap((one, at) => {
       const next = all[at + 1]

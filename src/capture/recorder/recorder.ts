@@ -1,13 +1,13 @@
 import type { Answer } from '../../answer/schemas/index.ts'
 import { type Clock, firstChars, shortHash } from '../../common/index.ts'
 import { relativePath } from '../../common/files/index.ts'
-import type { CommandLog, CommandResult, LoggedError } from '../../node/storage/index.ts'
+import type { CommandLog, CommandResult } from '../../node/storage/index.ts'
 import { withoutKeys } from '../../privacy/safety/index.ts'
 import { findMainFolder, findProject, findRoot, readEditState, readHead } from '../../repository/index.ts'
-import { failedTestOf, isRecognised, type Problem, readTests } from '../../resolve/index.ts'
+import { type Problem, readTests } from '../../resolve/index.ts'
 import {
   bareCommand,
-  briefly,
+  errorsIn,
   type Capture,
   type Captured,
   type Captures,
@@ -295,9 +295,3 @@ export class Recorder {
     return { seq, edits }
   }
 }
-
-const errorsIn = (problem: Problem): readonly LoggedError[] =>
-  [problem, ...problem.further].filter(isRecognised).flatMap((one) => {
-    const [{ message = '', tool = '' }, test] = [one.primary ?? {}, failedTestOf(one)]
-    return { tool, message: briefly(message), test: test && briefly(test) }
-  })

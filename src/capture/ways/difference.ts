@@ -134,6 +134,13 @@ export function wayBetween(one: ProgramCall, other: ProgramCall, error: string):
   return isShort && isSafeToRepeat(works.replaceAll(/\w+=…/g, '')) ? { fails, works, isOfMachine: false } : undefined
 }
 
+/** Programs that come with a machine, and not with a project. */
+const OF_SYSTEM = /^(?:py|python|pip|node|nodejs|ruby|perl|php|java|docker(?:[ -]compose)?)[\d.]*$/
+
+/** Returns whether a way is told in all projects. One about a tool such as `pytest`, or about a path, is told where it was found. */
+export const holdsEverywhere = ({ fails, isOfMachine, works }: Way): boolean =>
+  isOfMachine && OF_SYSTEM.test(fails) && OF_SYSTEM.test(works)
+
 /** Returns whether a call begins as a form does, and has its folder, variables and options. */
 function fits(form: ProgramCall, call: ProgramCall): boolean {
   const names = (one: ProgramCall): string =>

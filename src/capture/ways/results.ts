@@ -1,6 +1,6 @@
 import { type ItemId, shortHash } from '../../common/index.ts'
 import type { Table } from '../../node/storage/index.ts'
-import { keyOf, type Way } from './difference.ts'
+import { holdsEverywhere, keyOf, type Way } from './difference.ts'
 
 /** Results of a failing form that count, and the sessions and errors that are kept for one way. */
 const KEPT_MAX = 20
@@ -36,15 +36,15 @@ export class WayResults {
 
   /** Returns those of a project and of this machine. */
   all(root: string): readonly WayResult[] {
-    return this.#table.all().filter((one) => one.root === root || one.root === '')
+    return this.#table.all().filter((one) => one.root === (one.way && holdsEverywhere(one.way) ? '' : root))
   }
 
   of(root: string, way: Way): WayResult {
-    return this.#read(way.isOfMachine ? '' : root, keyOf(way))
+    return this.#read(holdsEverywhere(way) ? '' : root, keyOf(way))
   }
 
   add(root: string, way: Way, event: WayEvent): void {
-    this.addByKey(way.isOfMachine ? '' : root, keyOf(way), event)
+    this.addByKey(holdsEverywhere(way) ? '' : root, keyOf(way), event)
   }
 
   addByKey(root: string, key: string, event: WayEvent): void {

@@ -28,7 +28,15 @@ import type { CaptureBoundary, CommandRun } from '../capture.ts'
 import type { Command } from '../steps.ts'
 import { Attempts, errorIn, type WayAttempt } from './attempts.ts'
 import { callIn, type ProgramCall } from './call.ts'
-import { FORM_CHARS_MAX, hasFailingForm, hasWorkingForm, isGone, keyOf, type Way } from './difference.ts'
+import {
+  FORM_CHARS_MAX,
+  hasFailingForm,
+  hasWorkingForm,
+  holdsEverywhere,
+  isGone,
+  keyOf,
+  type Way,
+} from './difference.ts'
 import { formOfHabit } from './habits.ts'
 import { AGREED_TAG, fixOfWay, wayIn } from './item.ts'
 import type { WayResults } from './results.ts'
@@ -234,7 +242,7 @@ export class Ways {
       // The list refuses a tag that no item has.
       const page = await ask('list', { tag: [WAY_TAG], limit: LISTED_MAX, ...filter }).catch(() => undefined)
       const ways = page?.items.flatMap((view) => knownIn(view)) ?? []
-      return ways.filter(({ isOfMachine }) => isOfMachine === 'visibility' in filter)
+      return ways.filter((way) => holdsEverywhere(way) === 'visibility' in filter)
     }
     const team = findProject(root).then((project) => (project === undefined ? [] : listed({ project })))
     const all = (await Promise.all([team, listed({ visibility: 'private' }), ...own])).flat()

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import {
   carryOut,
   type Client,
@@ -10,6 +10,7 @@ import {
   hasHooks,
   hasOtherOwner,
   type HookCommand,
+  hookOnWindows,
   isChanged,
   isConnected,
   isInstalled,
@@ -25,8 +26,10 @@ import { asSwarmError, HOOK_MEDIA_TYPE, shellWord, SwarmError } from '../../comm
 import { findStateHome, lockFile } from '../../common/files/index.ts'
 import { type Common, listKnownNodes, nameArgs, pickNode, runsElsewhere, stateOf } from '../client.ts'
 import type { Flags } from '../commands.ts'
-import { cacheWarning, findLauncher, findProgram, settingsVariable } from '../launcher.ts'
+import { offerFirstLook } from '../first-look.ts'
+import { cacheWarning, findLauncher, findProgram, ownCommand, settingsVariable } from '../launcher.ts'
 import { diffLines } from '../line-diff.ts'
+import { whileWaiting } from '../progress.ts'
 import { details, joinLines, out, outJson, paint, plain, printError, say, show, table, warn } from '../print.ts'
 
 /**
@@ -61,7 +64,6 @@ function hookHere(launcher: string, flags: Common): HookCommand {
 
 /** Returns the absolute command of the server. Clients may have another PATH, and do not pass on the user's variables. */
 function serverHere(flags: Flags<'connect'>): ServerEntry {
-  const main = resolve(process.argv[1] ?? '')
   const launcher = findLauncher()
   const isDefaultStateDir = stateOf(flags).root === stateOf({}).root && !process.env['MCP_SWARM_STATE_DIR']
   const name = process.env['MCP_SWARM_NAME']
@@ -72,9 +74,12 @@ function serverHere(flags: Flags<'connect'>): ServerEntry {
     ...(name ? { MCP_SWARM_NAME: name } : {}),
   }
   const args = ['mcp', ...nameArgs(flags)]
-  return launcher !== undefined
-    ? { command: launcher, args, env, hook: flags.hooks ? hookHere(launcher, flags) : undefined }
-    : { command: process.execPath, args: [main, ...args], env, hook: undefined }
+  if (launcher !== undefined)
+    return { command: launcher, args, env, hook: flags.hooks ? hookHere(launcher, flags) : undefined }
+  const [command, ...start] = ownCommand()
+  const hasHook = flags.hooks && process.platform === 'win32'
+  const hook = hookOnWindows([command, ...start], ['--state-dir', stateOf(flags).root, ...nameArgs(flags)])
+  return { command, args: [...start, ...args], env, hook: hasHook ? hook : undefined }
 }
 
 /** Locks the record of written files. `disconnect` would leave a file whose record another command overwrote. */
@@ -119,7 +124,9 @@ export async function connect(names: readonly string[], flags: Flags<'connect'>)
   const tried =
     flags.dryRun || !flags.test || done.length === 0
       ? undefined
-      : await tryServer(own, place.project).catch((error: unknown) => error as Error)
+      : await whileWaiting('starting the server', tryServer(own, place.project)).catch(
+          (error: unknown) => error as Error,
+        )
   if (tried instanceof Error) exit = asSwarmError(tried).exit
   if (flags.json)
     outJson({
@@ -137,6 +144,7 @@ export async function connect(names: readonly string[], flags: Flags<'connect'>)
     say(
       `Hooks that were installed earlier stay. To remove them, first run: mcp-swarm disconnect ${hooked.map(({ id }) => id).join(' ')}`,
     )
+  if (tried && exit === 0 && !flags.json && done.some(isChanged)) await offerFirstLook(flags)
   return exit
 }
 

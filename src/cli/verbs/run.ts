@@ -86,7 +86,7 @@ export async function runBare(
   const kept = new HeadAndTail(HEAD_BYTES, TAIL_BYTES)
   const printed = (): string => decodeConsole(kept.end().bytes)
   const isAtTerminal = process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY && !isInBackground()
-  const wantsTerminal = isAtTerminal && flags.pty !== false && process.platform === 'linux'
+  const wantsTerminal = isAtTerminal && flags.pty !== false && process.platform !== 'win32'
   // A command that cannot start is started directly, so that the reason is reported in one wording.
   const script = wantsTerminal && canStart(command) ? findProgram('script') : undefined
   const pipes = script ? [] : await openPipes(isOutputMerged())

@@ -98,7 +98,7 @@ const hardening = (name: string): readonly string[] => [
 ]
 
 const variablesOf = ({ env, nodeFolder }: InstalledService): readonly (readonly [name: string, value: string])[] =>
-  Object.entries({ PATH: `${nodeFolder}:/usr/local/bin:/usr/bin:/bin`, ...env })
+  Object.entries({ PATH: `${nodeFolder}:${isMac() ? '/opt/homebrew/bin:' : ''}/usr/local/bin:/usr/bin:/bin`, ...env })
 
 export function unitText(service: InstalledService): string {
   const { args, name, nodeFolder, program, scope, tokenFile } = service

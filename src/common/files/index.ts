@@ -25,6 +25,7 @@ export {
   listAncestors,
   makeTemporaryFolder,
   newKeyCommand,
+  newSocket,
   nodeFlags,
   type NodePaths,
   formerPaths,

@@ -1,7 +1,7 @@
-import { existsSync, mkdirSync, statSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
-import { shellWord, shortHash } from '../index.ts'
+import { fields, orUndefined, shellWord, shortHash } from '../index.ts'
 
 /** The kernel's limit for the path of a Unix socket, without the final zero byte (Linux 108, macOS 104). */
 const SOCKET_PATH_MAX = 103
@@ -46,10 +46,29 @@ export function findStateHome({ XDG_STATE_HOME: given = '' }: NodeJS.ProcessEnv)
 export const expandHome = (path: string): string =>
   /^~[/\\]/.test(path) && !existsSync(path) ? join(homedir(), path.slice(2)) : path
 
-/** Returns a relative path that is the same on all systems: with slashes. It is absolute if it leads to another drive. */
-export const relativePath = (from: string, to: string): string => relative(from, to).replaceAll(sep, '/')
+const identityOf = (path: string): string | undefined =>
+  orUndefined(() => {
+    const { dev, ino } = statSync(path)
+    return `${dev}:${ino}`
+  })
 
-/** Returns whether a path is a folder or lies inside it. On Windows, case is ignored. */
+const folded = (path: string): string => path.normalize().toLowerCase()
+
+/** Returns a path with the spelling of a folder above it, if the disk ignores the difference, as that of a Mac does. */
+function spelledLike(folder: string, path: string): string {
+  const [parts, depth] = [resolve(path).split(sep), resolve(folder).split(sep).length]
+  const start = parts.slice(0, depth).join(sep)
+  const isSame = folded(start) === folded(resolve(folder)) && (identityOf(start) ?? '') === identityOf(folder)
+  return isSame ? join(folder, ...parts.slice(depth)) : path
+}
+
+/** Returns a relative path that is the same on all systems: with slashes. It is absolute if it leads to another drive. */
+export function relativePath(from: string, to: string): string {
+  const way = relative(from, to)
+  return (way.startsWith('..') ? relative(from, spelledLike(from, to)) : way).replaceAll(sep, '/')
+}
+
+/** Returns whether a path is a folder or lies inside it. Case counts as it does on the disk. */
 export function isWithin(folder: string, path: string): boolean {
   const way = relativePath(folder, path)
   return !isAbsolute(way) && way.split('/', 1)[0] !== '..'
@@ -151,7 +170,11 @@ export function nodePaths(state: StatePaths, name: string) {
     restorePrivate: inDir('restore.private'),
     /** The backup of another swarm that the node accepted while it was empty. */
     restoreFirst: inDir('restore.first'),
-    socket: socketOf(dir),
+    /** The process and the socket of a node whose socket is not in this folder. */
+    address: inDir(ADDRESS),
+    get socket(): string {
+      return findSocket(dir)
+    },
   }
 }
 
@@ -177,13 +200,26 @@ export function formerPaths({ dir }: Pick<NodePaths, 'dir'>) {
   }
 }
 
-/** Returns the address of a node's local API: a Unix socket, or on Windows a named pipe, to which others cannot write. */
-function socketOf(dir: string): string {
-  if (process.platform === 'win32') return String.raw`\\.\pipe\mcp-swarm-${shortHash(dir.toLowerCase(), 12)}`
+const ADDRESS = 'api.address'
+
+/** Returns the address at which a starting node opens its local API: a Unix socket, or on Windows a named pipe. */
+export function newSocket(dir: string): string {
+  // Any user can list the pipes and take a free name, so no name is used twice.
+  if (process.platform === 'win32') return String.raw`\\.\pipe\mcp-swarm-${crypto.randomUUID()}`
   const socket = join(dir, 'api.sock')
   const fits = socket.length <= SOCKET_PATH_MAX && Buffer.byteLength(socket) <= SOCKET_BYTES_MAX
   // If the path is too long for a socket, uses a short one in a folder that only this user can enter.
   return fits ? socket : join(temporaryFolder(), `${shortHash(dir, 12)}.sock`)
+}
+
+/** Returns the address that a node has recorded: agents start their servers without the user's TMPDIR. */
+function findSocket(dir: string): string {
+  const own = newSocket(dir)
+  if (dirname(own) === dir) return own
+  const { folder, pid, socket } = fields(orUndefined(() => JSON.parse(readFileSync(join(dir, ADDRESS), 'utf8'))))
+  // The pipe of an ended process is free. A record with another folder has been copied.
+  const isValid = process.platform === 'win32' ? orUndefined(() => process.kill(Number(pid), 0)) : folder === dir
+  return isValid && typeof socket === 'string' ? socket : own
 }
 
 /** Returns ` --state-dir DIR` for a printed command, or nothing if commands find this node's folder without it. */

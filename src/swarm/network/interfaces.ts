@@ -24,5 +24,5 @@ function rankOf({ address, family, internal, name }: OwnAddress): number {
 /** Returns advice to append to these errors. macOS reports a missing permission for the local network as no route. */
 export const permissionAdvice = (errors: readonly string[]): string =>
   process.platform === 'darwin' && errors.some((error) => error.includes('EHOSTUNREACH'))
-    ? '; macOS may block it: see System Settings > Privacy & Security > Local Network'
+    ? '; macOS may block it: allow `node` in System Settings > Privacy & Security > Local Network, or if it is not listed, run `mcp-swarm service install`'
     : ''

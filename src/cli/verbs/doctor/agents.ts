@@ -4,9 +4,9 @@ import { CLIENTS, Connections, inspect, isInstalled, placeHere } from '../../../
 import { asSwarmError } from '../../../common/index.ts'
 import { isProjectNode } from '../../../common/files/index.ts'
 import { isOfOtherUser, PROJECT_SETTING, readClone } from '../../../repository/index.ts'
-import { type Common, listKnownNodes, type LocalNode, serviceOf, stateOf } from '../../client.ts'
+import { call, type Common, listKnownNodes, type LocalNode, serviceOf, stateOf } from '../../client.ts'
 import { findLauncher, findProgram } from '../../launcher.ts'
-import { installAgain, programOf } from '../../units.ts'
+import { installAgain, isMac, programOf } from '../../units.ts'
 import { type Check, ok, warning } from './check.ts'
 
 /* Checks about the user's agents and the project in this folder. The node works without them, so they only warn. */
@@ -100,6 +100,16 @@ export async function projectChecks(folder?: string): Promise<readonly Check[]> 
   return upstream !== undefined && upstream !== project
     ? [warning('project', why, `${choose('upstream')} (or origin, to keep them apart)`)]
     : []
+}
+
+/** Warns if the node cannot read this folder. A service has other permissions than the terminal. */
+export async function accessChecks(node: LocalNode): Promise<readonly Check[]> {
+  const { error, program } = (await call(node, 'GET /v1/project/access').catch(() => undefined)) ?? {}
+  if (!error) return []
+  const next = isMac()
+    ? `add ${program} in System Settings > Privacy & Security > Full Disk Access, then run mcp-swarm restart; or move the project out of Desktop, Documents and Downloads`
+    : 'run the node as the user who owns this folder'
+  return [warning('project', `the node cannot read this folder (${error}), so it learns nothing here`, next)]
 }
 
 /** Says why capture is off in this folder. Only a file that is not valid is a warning. */

@@ -19,7 +19,7 @@ import { configHere, findNodeToStart, readSavedSettings, startObstacle } from '.
 import { waitingChanges } from '../folders.ts'
 import { memoryOf } from '../memory.ts'
 import { apiWarnings, endpointWarnings } from '../status.ts'
-import { agentChecks, captureChecks, projectChecks, serviceChecks } from './agents.ts'
+import { accessChecks, agentChecks, captureChecks, projectChecks, serviceChecks } from './agents.ts'
 import { type Check, ok, problem, warning } from './check.ts'
 import { embeddings } from './embeddings.ts'
 import {
@@ -59,6 +59,7 @@ export async function doctor(flags: Flags<'doctor'>): Promise<number> {
     ...serviceChecks(node),
     ...agentChecks(node, flags),
     ...(await projectChecks()),
+    ...(node.holder ? await accessChecks(node) : []),
     ...(settings.result === 'problem' ? [] : await captureChecks()),
   ]
   const problems = checks.filter(({ result }) => result === 'problem').length
