@@ -41,6 +41,6 @@ export {
 export { AGREED_TAG, fixOfWay, wayIn } from './ways/item.ts'
 export { adviceAmong, briefingOf, formIn, type WayAdvice, Ways } from './ways/ways.ts'
 export { isSource } from './file-kinds.ts'
-export { briefly, type CaptureEntry, Captures, errorsIn } from './captures.ts'
+export { type CaptureEntry, Captures, errorsIn } from './captures.ts'
 export { type WayEvent, WayResults } from './ways/results.ts'
 export { holdsEverywhere, type Way } from './ways/difference.ts'

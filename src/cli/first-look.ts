@@ -28,7 +28,7 @@ function waysIn(found: readonly LearnedFix[]): readonly Highlight[] {
   return found.map(({ folders, problem, sessions, words }) => ({
     kind: 'works',
     what: words,
-    evidence: `ended "${firstLine(problem, 60)}" in ${counted(sessions.size, 'session')}${inProject([...folders.values()][0])}`,
+    evidence: `ended "${firstLine(problem, LINE_CHARS)}" in ${counted(sessions.size, 'session')}${inProject([...folders.values()][0])}`,
     weight: sessions.size,
   }))
 }

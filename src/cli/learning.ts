@@ -89,9 +89,10 @@ function covers({ solution, starter }: Fix, past: PastFix | PastWay): boolean {
 /** Returns the item of a finding, its summary, and why it stays on this machine wherever it was found. */
 function described(past: PastFix | PastWay, project: string | undefined) {
   if ('way' in past) {
-    const { fails, isOfMachine, works } = past.way
+    const { fails, isOfMachine, quotes, works } = past.way
     const fix = fixOfWay(past.way, past.failure.output, project)
-    return { fix, words: `\`${works}\` instead of \`${fails}\``, whyOwn: isOfMachine ? MACHINE : undefined }
+    const words = quotes ? `quotes around arguments that have \`${quotes}\`` : `\`${works}\` instead of \`${fails}\``
+    return { fix, words, whyOwn: isOfMachine ? MACHINE : undefined }
   }
   const fix = fixOf(past.cause, past.failure)
   return { fix, words: causeInWords(past.cause), whyOwn: fix.patch === undefined ? undefined : PATCHES }

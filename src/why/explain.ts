@@ -1,3 +1,4 @@
+import assert from 'node:assert'
 import { dirname, join } from 'node:path'
 import type { Background } from '../capture/proofs/index.ts'
 import { badInput, counted, firstChars } from '../common/index.ts'
@@ -209,7 +210,7 @@ class Search {
   /** `commits`: those after `good`, the newest first. Only that one is known to fail. */
   async #blame(commits: readonly Ancestor[], good: TrialState): Promise<ProvenCause> {
     const [{ root }, trials] = [this.#question, this.#trials]
-    const [{ at = 0, author = '', email, id = '', parents = [], subject = '' } = {}] = commits
+    const { at, author, email, id, parents, subject } = commits[0] ?? assert.fail('no commit is blamed')
     const [, merged] = parents
     if (commits.length === 1 && merged && (await trials.judge(clean(merged))) === 'same') {
       const inBranch = await this.#inCommits(merged)

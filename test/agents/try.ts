@@ -69,13 +69,19 @@ interface Result {
 }
 
 function giveHooksToPowerShell(file: string): void {
-  if (!file.endsWith('.json')) return
+  if (!readFileSync(file, 'utf8').includes('mcp-swarm hook')) return
   const settings: unknown = JSON.parse(readFileSync(file, 'utf8'), (key, value) =>
     key === 'command' && String(value).includes('mcp-swarm hook')
       ? `pwsh -NoProfile -Command ${shellWord(value)}`
       : value,
   )
   writeFileSync(file, JSON.stringify(settings, null, 2))
+}
+
+function useHooksOfWindows(files: readonly string[], project: string, swarm: (...args: string[]) => string): void {
+  if (!flags.powershell) return
+  swarm('connect', 'claude', '--scope', 'project', '--no-test')
+  for (const file of new Set([...files, join(project, '.claude/settings.json')])) giveHooksToPowerShell(file)
 }
 
 async function tryAgent(agent: string, folder: string, mock: string): Promise<Result> {
@@ -143,10 +149,7 @@ async function tryAgent(agent: string, folder: string, mock: string): Promise<Re
     const textOf = (file: string): string | undefined => (existsSync(file) ? readFileSync(file, 'utf8') : undefined)
     const before = files.map(textOf)
     connect('--no-test')
-    if (flags.powershell) {
-      swarm('connect', 'claude', '--scope', 'project', '--no-test')
-      for (const file of new Set([...files, join(project, '.claude/settings.json')])) giveHooksToPowerShell(file)
-    }
+    useHooksOfWindows(files, project, swarm)
     const connected = files.map(textOf)
     if (flags.cold) swarm('stop')
 

@@ -51,7 +51,7 @@ test('connect reads past sessions, and their ways reach subagents of that projec
   assert.match(output, /flaky +.*TestSendsInTime/)
   const { items } = JSON.parse(shop.run('mcp-swarm knowledge list --tag way --json').output)
   assert.deepEqual(
-    items.map((item: { scope: string }) => item.scope),
+    items.map((item: { scope: { visibility: string } }) => item.scope.visibility),
     ['private', 'private'],
   )
 

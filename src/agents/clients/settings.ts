@@ -30,7 +30,6 @@ export const stdioEntry = (server: ServerEntry): object => ({ type: 'stdio', ...
 /** Tells the server an editor's folder, since MCP 2026-07-28 has no roots. The editor fills in the variable. */
 export const withOpenFolder = (server: ServerEntry): ServerEntry => ({
   ...server,
-  // oxlint-disable-next-line no-template-curly-in-string
   env: { ...server.env, WORKSPACE_FOLDER_PATHS: '${workspaceFolder}' },
 })
 export const commandHook = (command: string): object => ({ type: 'command', command, timeout: HOOK_S_MAX })

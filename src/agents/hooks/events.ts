@@ -57,7 +57,7 @@ export function createEventHandler(parts: HookParts): (call: HookCall) => Promis
     if (name === 'SessionStart') return startSession(call)
     if (name === 'SubagentStart') return startSubagent(call)
     if (!preloaded.get(call.sessionKey)) startLate(call).catch(logError)
-    call.session.named(`${event.prompt ?? command ?? ''} ${String(event.tool_input?.['file_path'] ?? '')}`)
+    call.session.named(`${event.prompt ?? command ?? ''} ${textIn(event.tool_input?.['file_path'])}`)
     if (PROMPT.test(name)) return prompts.handle(call)
     if (event['reads_background'] === true && isTrivial(command ?? '')) return afterReading(call)
     // Some agents run their hooks after every tool. Only commands fail.

@@ -39,7 +39,8 @@ export const pageFixes: FailureSource = {
   name: 'the pages of a repository',
   async find({ problem, question, ranked, team }) {
     const pages = await readPageFixes(question.folder, question.agent === 'hook' || question.via === 'mcp')
-    const [isSame, read] = await Promise.all([compareWithPages(await ranked, pages, team.item), problem])
+    const comparing = compareWithPages(await ranked, pages, team.item)
+    const [isSame, read] = await Promise.all([comparing, problem])
     const whole = pages.fixes.size > 0 && answerFromPages(read, question, { ...pages, isSame })
     const quoting = !(whole && whole.fixes.length > 0) && pages.quoting(read)
     const answer = quoting ? answerFromPages(read, question, { ...quoting, isSame }) : whole
