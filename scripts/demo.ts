@@ -12,6 +12,9 @@ const ROOT = join(import.meta.dirname, '..')
 const [WIDTH, LINE, MARGIN] = [860, 19, 18]
 const [COMMAND_S, OUTPUT_S, END_S] = [1.4, 0.25, 8]
 
+/** The part of a line that fits the width. */
+const ROW = /.{1,100}(?: |$)/g
+
 interface Line {
   readonly kind: 'command' | 'note' | 'output'
   readonly text: string
@@ -25,7 +28,7 @@ function record(): readonly Line[] {
       .run(command)
       .output.replaceAll(/\S*\/why\/\S*/g, '…')
       .split('\n')
-      .filter((text) => text.trim() !== '')
+      .flatMap((text) => text.match(ROW) ?? [])
       .map((text) => ({ kind: 'output', text }) as const),
   ]
   const note = (text: string): readonly Line[] => [

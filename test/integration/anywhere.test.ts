@@ -54,10 +54,11 @@ test("a project's files have no path, do nothing without mcp-swarm, and show a p
 
   const { hooks, permissions } = JSON.parse(read('.claude/settings.json'))
   assert.ok(permissions.allow.includes('mcp__mcp-swarm__resolve_error'))
-  const hook = ['-c', hooks.PostToolUseFailure[0].hooks[0].command]
-  const server = JSON.parse(read('.mcp.json')).mcpServers['mcp-swarm'].args
-  const sh = (args: readonly string[], PATH: string, input: string): Promise<Finished> => {
-    const child = spawn('sh', args, { cwd: shop, env: { ...home.env, ...options.env, PATH } })
+  const hook = ['sh', '-c', hooks.PostToolUseFailure[0].hooks[0].command]
+  const entry = JSON.parse(read('.mcp.json')).mcpServers['mcp-swarm']
+  const server = [entry.command, ...entry.args]
+  const sh = ([program = '', ...args]: readonly string[], PATH: string, input: string): Promise<Finished> => {
+    const child = spawn(program, args, { cwd: shop, env: { ...home.env, ...options.env, PATH } })
     child.stdin.end(input)
     return finished(child)
   }
@@ -95,8 +96,10 @@ test("hook and mcp use the node in the environment, and send it none of the mach
     sent += JSON.stringify(from.headers)
     from.on('data', (part: Buffer) => (sent += part.toString()))
     const headers = { ...from.headers, host: new URL(api.url).host }
-    const onward = request(new URL(from.url ?? '', api.url), { method: from.method, headers }, (reply) =>
-      reply.pipe(to.writeHead(reply.statusCode ?? 500, reply.headers)),
+    const onward = request(
+      new URL((from.url ?? '').replace('http://node.invalid', ''), api.url),
+      { method: from.method, headers },
+      (reply) => reply.pipe(to.writeHead(reply.statusCode ?? 500, reply.headers)),
     )
     from.pipe(onward)
   }).listen(0, '127.0.0.1')
@@ -124,6 +127,8 @@ test("hook and mcp use the node in the environment, and send it none of the mach
   assert.doesNotMatch(sent, /vK3p|SHOP_PASSWORD|mcp-swarm-(?:folder|environment)/)
   assert.ok(!sent.includes(cloud.dir))
   assert.ok(!existsSync(join(cloud.dir, 'nodes')), 'no node was started')
+  const behindProxy = { SWARM_URL: 'http://node.invalid', HTTP_PROXY: SWARM_URL, http_proxy: SWARM_URL }
+  assert.match((await hook('proxied', behindProxy)).stdout, /`make unlock`/)
   const refused = await hook('b', { SWARM_API_KEY: 'mcps_wrong' })
   assert.deepEqual([refused.code, refused.stdout], [0, ''])
   assert.match(refused.stderr, /does not accept the key in SWARM_API_KEY/)

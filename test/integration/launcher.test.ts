@@ -146,8 +146,11 @@ test('a bundle older than the sources is not used', (t) => {
   assert.equal(uses(), 'src/cli/main.ts')
   rmSync(join(root, 'dist'), { recursive: true })
   assert.equal(uses(), 'src/cli/main.ts')
-  // As installed: the bundle without sources.
+  // As installed: no sources, and a bundle only if npm has run the build.
   rmSync(join(root, 'src'), { recursive: true })
+  assert.match(spawnSync(launcher, { encoding: 'utf8' }).stderr, /was not built.*--ignore-scripts=false/s)
+  mkdirSync(join(root, 'dist'))
+  writeFileSync(join(root, 'dist/main.js'), '')
   assert.equal(uses(), 'dist/main.js')
 })
 

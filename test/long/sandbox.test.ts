@@ -39,8 +39,12 @@ test('commands in a sandbox use the node if they may, and never take it for dead
 
   writeFileSync(join(home.dir, 'filter.cjs'), NO_SOCKETS)
   const env = { NODE_OPTIONS: `--require ${join(home.dir, 'filter.cjs')}` }
+  const alone = inside(['resolve', 'Error: listen EADDRINUSE: address already in use :::3000'], {
+    ...env,
+    MCP_SWARM_STARTER: 'true',
+  })
+  assert.match(alone, /known fix.*live knowledge is missing: .*outside this sandbox/s)
   for (const args of [
-    ['resolve', 'Error: x'],
     ['start', ...ALONE],
     ['start', '--detach', ...ALONE],
   ])

@@ -274,6 +274,7 @@ test('real answers match the contract of every route', async (t) => {
   }
   await send('POST /v1/tests/runs', '/v1/tests/runs', { project: 'p', run, facts: {} })
   await send('GET /v1/tests/runs', '/v1/tests/runs?project=p')
+  await send('GET /v1/project/access', '/v1/project/access')
   await send('GET /v1/project/habits', '/v1/project/habits?project=https://git.example.com/acme/shop.git')
   await send('GET /v1/tests', '/v1/tests?project=https://git.example.com/acme/shop.git')
 
