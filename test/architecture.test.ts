@@ -60,7 +60,7 @@ const modules: Readonly<Record<string, Rules>> = {
   'repository/checkout': {},
   'repository/origin': { packages: ['unbash', 'zod'] },
   'repository/precedents': {},
-  'repository/markdown': { packages: ['marked', 'yaml'], pure: true },
+  'repository/markdown': { packages: ['@noble/hashes', 'marked', 'yaml'], pure: true },
   'repository/pages': {},
   'agents/clients': { packages: ['better-sqlite3'] },
   'agents/connect': { packages: ['jsonc-parser', 'smol-toml'] },

@@ -21,7 +21,7 @@ test('dashboard: Metrics counts the questions of all nodes, and names a gap', { 
       await page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
       return figures.test((await page.getByRole('main').innerText()).replaceAll(/\s+/g, ' '))
     })
-  const ALL = /Last day 4 questions 75 % with a known answer ≤ [\d.]+ m?s median time ≤ [\d.]+ m?s for 95 %/
+  const ALL = /Questions 4 questions 75 % with a known answer ≤ [\d.]+ m?s median time ≤ [\d.]+ m?s for 95 %/
 
   await t.test("the page's own requests do not count", async () => {
     await shows(ALL)

@@ -119,7 +119,8 @@ test('an older Node.js that a project puts first on the PATH is skipped', (t) =>
 test('a global package uses the Node.js that it was installed with, whatever the PATH is', (t) => {
   const { path, root } = tree(t)
   const bin = nodeIn(join(root, 'prefix/bin'), 'v26.0.0')
-  cpSync(join(root, 'bin'), join(root, 'prefix/lib/node_modules/mcp-swarm/bin'), { recursive: true })
+  for (const name of ['bin', 'dist'])
+    cpSync(join(root, name), join(root, 'prefix/lib/node_modules/mcp-swarm', name), { recursive: true })
   symlinkSync('../lib/node_modules/mcp-swarm/bin/mcp-swarm', join(bin, 'mcp-swarm'))
   assert.equal(run(join(bin, 'mcp-swarm'), [], path).out, `${bin}\n`)
 })

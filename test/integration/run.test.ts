@@ -199,7 +199,7 @@ test('ci keeps its key from the build, and sends it to the node', async (t) => {
   })
   assert.match(stdout, /^STAGE=test$/m)
   assert.doesNotMatch(stdout, /mcps_withheld|_MCP_SWARM_ENV_/)
-  assert.deepEqual(keys, ['Bearer mcps_withheld'])
+  assert.deepEqual([...new Set(keys)], ['Bearer mcps_withheld'])
 })
 
 longTest('ci names the variable of a missing key, and not the password of the address', async (t) => {

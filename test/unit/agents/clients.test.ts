@@ -74,7 +74,7 @@ test('both hooks of Claude Code after a tool are written once, and removed', () 
   const { hooks: lists } = JSON.parse(written) as { hooks: Record<string, { matcher: string }[]> }
   assert.deepEqual(
     lists['PostToolUse']?.map(({ matcher }) => matcher),
-    ['Bash', 'Read'],
+    ['Bash|PowerShell', 'Read'],
   )
   assert.equal(hooks.reduce(withHook, written), written)
   assert.doesNotMatch(hooks.reduce(withoutHook, written), /mcp-swarm/)

@@ -11,11 +11,11 @@ const FLAG_LISTS = /^(?:Options|Flags of every command):\n(?: .*\n)+/gm
 /** Returns the commands that a help text lists. */
 const listed = (text: string): readonly string[] => text.match(/(?<=^ {2})[a-z][a-z-]*(?= {2})/gm) ?? []
 
-test('--help shows the ten everyday commands on one screen, and says how to list the others', async (t) => {
+test('--help shows the everyday commands on one screen, and says how to list the others', async (t) => {
   const { code, stdout } = await new Home(t).cli(['--help'])
   const lines = stdout.trimEnd().split('\n')
   assert.equal(code, 0)
-  assert.equal(listed(stdout).length, 10)
+  assert.equal(listed(stdout).length, 11)
   assert.ok(lines.length < SCREEN.lines && lines.every((line) => line.length <= SCREEN.columns), stdout)
   assert.match(stdout, /mcp-swarm help all/)
 })

@@ -39,7 +39,8 @@ test('a file that cannot be written is not listed as written', async (t) => {
   const home = new Home(t)
   // A folder in the place of the temporary file stops root too.
   mkdirSync(join(home.dir, 'AGENTS.md.mcp-swarm'))
-  const { stderr, stdout } = await home.cli(['connect', 'agents-md', '--no-test'], { env: { HOME: home.dir } })
+  const env = { HOME: home.dir, TMPDIR: '/dev/null' }
+  const { stderr, stdout } = await home.cli(['connect', 'agents-md', '--no-test'], { env })
   assert.match(stderr, /cannot be written/)
   assert.equal(stdout, '')
 })
