@@ -56,10 +56,10 @@ test('connect reads past sessions, and their ways reach subagents of that projec
   )
 
   const briefingIn = (cwd: string) => {
-    const send = (name: string) =>
-      shop.hook('mcp-swarm hook', { hook_event_name: name, cwd, agent_id: cwd, tool_input: { command: 'ls' } })
-    let answer = send('SubagentStart')
-    for (let tries = 0; answer === '' && tries < 50; tries++) answer = send('PreToolUse')
+    let answer = ''
+    // A node looks up the ways of a folder every two seconds at most.
+    for (let id = 1; answer === '' && id < 200; id++)
+      answer = shop.hook('mcp-swarm hook', { hook_event_name: 'SubagentStart', cwd, agent_id: `${cwd} ${id}` })
     return JSON.parse(answer).hookSpecificOutput.additionalContext
   }
   assert.match(briefingIn(shop.folder), /`pytest` worked here/)

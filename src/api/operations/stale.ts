@@ -116,8 +116,7 @@ async function cloneOf(parts: Parts, request: CallerRequest, url: string | undef
   return { name, root: findRoot(folder) }
 }
 
-const itemsOf = (parts: Parts, name: string): Promise<readonly Own[]> =>
-  allItems(parts, { home: parts.memory.projects(name) })
+const itemsOf = (parts: Parts, name: string): Promise<readonly Own[]> => allItems(parts, { home: name })
 
 /** Returns the items of all pages of a list, or of as many as it takes to get `max`. */
 export async function allItems(

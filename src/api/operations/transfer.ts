@@ -105,12 +105,11 @@ export const transferOperations = [
           'Omit `private`, or use another key.',
         )
       const isOnlyPrivate = query.visibility === 'private' && covers(request.caller.scopes, 'admin')
-      const home = madeIn === undefined ? undefined : parts.memory.projects(madeIn)
       return sendLines(
         reply,
         exported(
           parts,
-          { ...withMoments(query, parts.clock), home },
+          { ...withMoments(query, parts.clock), home: madeIn },
           withPrivate || isOnlyPrivate,
           request.caller === OWNER,
         ),

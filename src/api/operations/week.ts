@@ -105,7 +105,7 @@ export const weekOperations = [
       const recorded = await Promise.all(left.keys().map((id) => parts.ask('get', id)))
       // An import has no record for each of its items, and is always by hand.
       const self = (await parts.facts()).node.id
-      const imported = (await allItems(parts, { home: parts.memory.projects(name), node: self })).filter(
+      const imported = (await allItems(parts, { home: name, node: self })).filter(
         ({ id, provenance, scope }) => !left.has(id) && scope?.visibility !== 'private' && !provenance.editor,
       )
       const rows = await readRows(parts, [...recorded.flatMap((one) => (one.newer ? [] : one)), ...imported])

@@ -238,13 +238,13 @@ export class Ways {
       const view = item && (await ask('get', item).catch(() => undefined))
       return view ? knownIn(view, way) : []
     })
-    const listed = async (filter: { project: string } | { visibility: 'private' }) => {
+    const listed = async (filter: { home: string } | { visibility: 'private' }) => {
       // The list refuses a tag that no item has.
       const page = await ask('list', { tag: [WAY_TAG], limit: LISTED_MAX, ...filter }).catch(() => undefined)
       const ways = page?.items.flatMap((view) => knownIn(view)) ?? []
       return ways.filter((way) => holdsEverywhere(way) === 'visibility' in filter)
     }
-    const team = findProject(root).then((project) => (project === undefined ? [] : listed({ project })))
+    const team = findProject(root).then((project) => (project === undefined ? [] : listed({ home: project })))
     const all = (await Promise.all([team, listed({ visibility: 'private' }), ...own])).flat()
     const ways = Map.groupBy(all, keyOf)
       .values()

@@ -66,8 +66,8 @@ export interface ListInput {
   readonly visibility?: Visibility | undefined
   /** URL of a project's git remote: items that are shared with this project. */
   readonly project?: string | undefined
-  /** Keys of a project: items that were made in it, whoever can see them. */
-  readonly home?: readonly string[] | undefined
+  /** The same URL: items that were made in this project, whoever can see them. */
+  readonly home?: string | undefined
   /** Order of the first `SORTED_MAX` matches, which are counted too. `best` is that of a list without it. */
   readonly sort?: (typeof SORTS)[number] | undefined
   /** Only what hooks, `run` and `learn` have saved. */
@@ -126,7 +126,8 @@ export function* listItems(node: RequestContext, input: ListInput): Steps<ItemPa
   const words = wordsIn(input)
   const packages = (input.package ?? []).map((text) => parseDependency('package', text))
   const runtimes = (input.runtime ?? []).map((text) => parseDependency('runtime', text))
-  const checksContent = packages.length + runtimes.length > 0 || input.home !== undefined
+  const home = input.home === undefined ? undefined : node.scopes.keys(input.home)
+  const checksContent = packages.length + runtimes.length > 0 || home !== undefined
   const limit = checksContent || input.status !== undefined || input.failed ? FILTERED_HITS : HITS
   const facets = facetsOf(node, input, packages, runtimes)
   const query: BrowseQuery = { facets, words, isLoose: true, first: pastedId(input.q), limit }
@@ -158,7 +159,7 @@ export function* listItems(node: RequestContext, input: ListInput): Steps<ItemPa
       const heads = byItem(yield* node.heads(reading.map(({ item }) => item)))
       for (const hit of reading) {
         const head = heads.get(hit.item)
-        if (!head || (input.home && !isHomeOf(readItem(head.revision), input.home))) continue
+        if (!head || (home && !isHomeOf(readItem(head.revision), home))) continue
         const view = isDeleted(input) ? yield* deletedView(node, head.revision, query) : judgedView(head, trust)
         if (view && isInPeriod(view, input) && appliesTo(view, packages, runtimes)) items.push(view)
         if (items.length >= input.limit)
@@ -267,6 +268,7 @@ function facetsOf(
   runtimes: readonly Dependency[],
 ): readonly (readonly string[])[] {
   const { author, code, kind, language, os, project, q = '', since, tag = [], tool, until, visibility } = input
+  const homes = input.home === undefined ? [] : node.scopes.keys(input.home)
   const one = (name: Parameters<typeof facet>[0], value: string | undefined): readonly (readonly string[])[] =>
     value === undefined ? [] : [[facet(name, value)]]
   const byAuthor = (nodes: readonly string[]): readonly string[] => nodes.map((id) => facet('author', id))
@@ -285,7 +287,7 @@ function facetsOf(
     ...(author === undefined ? [] : [byAuthor(nodesOfAuthor(node.trust, author))]),
     ...(input.node === undefined ? [] : [byAuthor(nodesNamed(node.trust, input.node))]),
     ...(project === undefined ? [] : [projectFacets(node, project)]),
-    ...(input.home?.length ? [input.home.map((key) => facet('home', key))] : []),
+    ...(homes.length > 0 ? [homes.map((key) => facet('home', key))] : []),
     ...(since === undefined && until === undefined ? [] : [timesOf(since, until)]),
   ]
 }
