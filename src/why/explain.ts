@@ -18,7 +18,7 @@ import type { ProvenCause, WhyAnswer } from './answer.ts'
 import type { RunResult } from './failure.ts'
 import { narrowPackages } from './packages.ts'
 import { bisect, minimise } from './search.ts'
-import { readTraces, suspectOfPatch, type Traces, weigh } from './suspicion.ts'
+import { addsTest, readTraces, suspectOfPatch, type Traces, weigh } from './suspicion.ts'
 import { Stopped, Trials, type TrialSetup, type TrialState } from './trials.ts'
 
 /* Finds the cause of a failure: in the uncommitted edits, then in the commits, and then in the packages of either. */
@@ -155,7 +155,7 @@ class Search {
 
   /** `tip` fails. */
   async #inCommits(tip: string): Promise<ProvenCause> {
-    const [{ background, root }, trials] = [this.#question, this.#trials]
+    const [{ background, command, cwd, root, test: wanted }, trials] = [this.#question, this.#trials]
     const line = await readAncestors(root, tip, COMMITS_MAX)
     const stateAt = (at: number): TrialState => clean(line[at]?.id ?? '')
     const [known] = background.passes
@@ -194,7 +194,13 @@ class Search {
         return trials.judge(stateAt(at))
       },
     )
-    return this.#blame(line.slice(found.bad, found.good), stateAt(found.good))
+    const isAdded = addsTest(patches.get(stateAt(found.bad).commit) ?? '', trials.target?.test.name ?? '')
+    // A new test may only show what was broken already.
+    const older = isAdded && wanted === undefined ? trials.turnToFailureOf(stateAt(found.good)) : undefined
+    if (!older) return this.#blame(line.slice(found.bad, found.good), stateAt(found.good))
+    this.#know(`${short(stateAt(found.bad).commit)} has added that test, and ${older.name} failed before it`)
+    this.#traces = await readTraces(command, cwd, older)
+    return this.#inCommits(stateAt(found.good).commit)
   }
 
   #withoutPass(line: readonly Ancestor[], oldest: number): ProvenCause {

@@ -70,3 +70,10 @@ export function weigh(changes: readonly Suspected[], traces: Traces): readonly n
   const total = weights.reduce((sum, one) => sum + one, 0)
   return weights.map((one) => ((1 - EVEN_SHARE) * one) / total + EVEN_SHARE / weights.length)
 }
+
+/** Returns whether a patch adds the title of a test, and does not just move it. */
+export function addsTest(patch: string, name: string): boolean {
+  const title = name.split(/ > |::/).at(-1) ?? ''
+  const signs = patch.split('\n').flatMap((line) => (line.includes(title) ? line.charAt(0) : []))
+  return signs.includes('+') && !signs.includes('-')
+}

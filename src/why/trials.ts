@@ -33,6 +33,8 @@ export interface Trial {
   /** Its start, milliseconds since 1970, and its duration. */
   readonly at: number
   readonly ms: number
+  /** Undefined if the command could not be run to its end. */
+  readonly result: RunResult | undefined
 }
 
 export interface TrialSetup {
@@ -119,11 +121,26 @@ export class Trials {
     const result =
       code === undefined ? undefined : readResult(command, root, code, output.replaceAll(this.#copy.root, root))
     if (result && code !== 0 && choose) this.target ??= { test: choose(result), first: result }
+    const trial = { state, outcome: this.#outcomeOf(result), at, ms, result }
+    this.all.push(trial)
+    onTrial(trial)
+    return trial.outcome
+  }
+
+  #outcomeOf(result: RunResult | undefined): TrialOutcome {
     const { first, test } = this.target ?? {}
-    const outcome = code === 0 ? 'pass' : result && test && first ? outcomeOf(result, test, first) : 'other'
-    this.all.push({ state, outcome, at, ms })
-    onTrial({ state, outcome, at, ms })
-    return outcome
+    return result?.code === 0 ? 'pass' : result && test && first ? outcomeOf(result, test, first) : 'other'
+  }
+
+  /** Explains another failure of the first run, which also fails in this state. Returns it; undefined without one. */
+  turnToFailureOf(state: TrialState): FailedTest | undefined {
+    const { first } = this.target ?? {}
+    const { failed = [] } = this.all.find((one) => keyOf(one.state) === keyOf(state))?.result ?? {}
+    const test = first?.failed.find(({ error, id }) => failed.some((one) => one.id === id && one.error === error))
+    if (!first || !test) return undefined
+    this.target = { test, first }
+    for (const [at, trial] of this.all.entries()) this.all[at] = { ...trial, outcome: this.#outcomeOf(trial.result) }
+    return test
   }
 
   outcomesOf(state: TrialState): readonly TrialOutcome[] {

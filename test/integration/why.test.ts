@@ -60,6 +60,17 @@ test('the commit is found inside a merged branch, and other failures give a rang
   assert.partialDeepStrictEqual(await why('--max-runs', '2', 'sh', 'check.sh'), { cause: 'unknown', runs: 2 })
 })
 
+test('a commit that only adds a test for an older fault is not blamed', async (t) => {
+  const testOf = (name: string) =>
+    `require('node:test')('${name}', () => { if (require('./a').on) throw new Error('it has gone wrong') })\n`
+  const { commit, why } = project(t, { 'a.js': 'exports.on = false', 'shop.test.js': testOf('adds up') })
+  const culprit = commit({ 'a.js': 'exports.on = true' })
+  commit({ 'shop.test.js': testOf('rounds cents') + testOf('adds up') })
+  const found = await why('node', '--test-reporter=spec', 'shop.test.js')
+  assert.partialDeepStrictEqual(found, { cause: 'commit', commit: culprit })
+  assert.match(found.test.name, /adds up/)
+})
+
 test('two edits that need each other are named together, and the first test that is asked for', async (t) => {
   const testOf = (name: string, check: string) =>
     `require('node:test')('${name}', () => { if (${check}) throw new Error('it has gone wrong') })\n`
