@@ -1,6 +1,6 @@
 /* Everything that users call, in groups. A group reports each of its rows to `measure`. */
 import { randomUUID } from 'node:crypto'
-import { writeFileSync } from 'node:fs'
+import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { LAUNCHER } from '../../test/support/cli.ts'
 import type { Scope } from '../../test/support/scope.ts'
@@ -87,6 +87,23 @@ async function commands({ inputs, measure, size, user }: Setting): Promise<void>
   await measure('`ask`', () => user.command(['ask', inputs.goal()]))
   await measure('`share`', () => user.command(['share', '--action', inputs.goal()], inputs.error()))
   await measure('`status`', () => user.command(['status']))
+}
+
+async function evidence({ measure, user }: Setting): Promise<void> {
+  let count = 0
+  const failedTest = (): string =>
+    `--- FAIL: TestPart${count++ % 7} (0.10s)\n    part_test.go:9: got 4, want 3\nFAIL\nFAIL\tshop\t0.1s\n`
+  await measure('`run`, with the verdict of a test', () =>
+    user.command(['run', '--', 'sh', '-c', 'cat; exit 1'], failedTest()),
+  )
+  await measure('`tests`', () => user.command(['tests']))
+  await measure('`ask` who knows a part', () => user.command(['ask', `who knows area${count++ % 40}?`]))
+  await measure('`ask` why a name is there', () => user.command(['ask', `why is part${count++ % 50} so?`]))
+  const edit = join(user.folder, 'broken')
+  using cleanup = new DisposableStack()
+  writeFileSync(edit, '')
+  cleanup.defer(() => rmSync(edit))
+  await measure('`why`, for a command that takes no time', () => user.command(['why', 'test ! -e broken']), FEW)
 }
 
 async function bulk({ measure, newUser, user }: Setting): Promise<void> {
@@ -180,4 +197,4 @@ async function alone({ inputs, measure, newUser }: Setting): Promise<void> {
   await measure('without a node: `guide`', () => user.command(['guide', inputs.goal()]), FEW)
 }
 
-export const GROUPS = { hooks, commands, tools, rest, bulk, dashboard, starts, alone }
+export const GROUPS = { hooks, commands, evidence, tools, rest, bulk, dashboard, starts, alone }
