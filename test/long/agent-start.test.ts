@@ -14,6 +14,7 @@ import {
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
+import { TEST_AGENT } from '../../src/common/index.ts'
 import { nodePaths, readHolder, statePaths } from '../../src/common/files/index.ts'
 import { finished, Home, LAUNCHER, until } from '../support/cli.ts'
 
@@ -21,6 +22,8 @@ const FAILURE = JSON.stringify({
   hook_event_name: 'postToolUseFailure',
   workspace_roots: [tmpdir()],
   conversation_id: 'one',
+  // Only a test gets built-in fixes.
+  agent: TEST_AGENT,
   tool_input: { command: 'npm start' },
   error_message: 'Error: listen EADDRINUSE: address already in use :::3000',
 })

@@ -127,18 +127,19 @@ test('a hook works where curl is missing, and doctor warns of an earlier one tha
   const input = JSON.stringify({
     hook_event_name: 'PostToolUseFailure',
     session_id: 's',
-    error: 'Error: it is broken',
+    error: 'Error: the shelf is empty',
   })
+  await home.cli(['share', '--name', 'alpha', '--error', 'Error: the shelf is empty', '--action', 'Fill it'])
   let sent = 0
   await until('the hook gives a hint', () => {
-    // Only the third failure of a session gets an answer, which a busy machine may print too late.
-    const event = input.replace('"s"', `"s${Math.floor(sent++ / 3)}"`)
+    // A busy machine may answer too late.
+    const event = input.replace('"s"', `"s${sent++}"`)
     const { stdout } = spawnSync('sh', ['-c', command], {
       input: event,
       encoding: 'utf8',
       env: { ...home.env, ...env },
     })
-    return stdout.includes('the same failure')
+    return stdout.includes('Fill it')
   })
   const doctor = async (): Promise<string> => (await home.cli(['doctor', '--name', 'alpha'], { env })).stdout
   assert.match(await doctor(), /✓ Claude Code +connected, with hooks/)

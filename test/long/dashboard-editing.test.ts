@@ -78,15 +78,14 @@ test('dashboard: edits and navigation survive mishaps', { skip: whyNoBrowser() }
     await edit().click()
     await page.getByLabel('Text', { exact: true }).fill('not saved')
     const address = page.url()
-    const leave = (answer: 'accept' | 'dismiss'): Promise<unknown> =>
-      Promise.all([
-        page.waitForEvent('dialog').then((dialog) => dialog[answer]()),
-        page.getByRole('link', { name: 'Activity' }).click(),
-      ])
-    await leave('dismiss')
+    const leave = async (name: string): Promise<void> => {
+      await page.getByRole('link', { name: 'Activity' }).click()
+      await page.getByRole('dialog').getByRole('button', { name }).click()
+    }
+    await leave('Cancel')
     await page.waitForURL(address)
     assert.equal(await page.getByLabel('Text', { exact: true }).inputValue(), 'not saved')
-    await leave('accept')
+    await leave('Discard')
     await page.getByRole('link', { name: 'Audit log' }).click()
     await sees('owner signed in to the dashboard')
   })

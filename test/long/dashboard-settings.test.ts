@@ -201,9 +201,10 @@ test('dashboard: settings, keys and personalities', { skip: whyNoBrowser() }, as
     await open('voices')
     await button('Edit terse').click()
     await page.getByLabel('Description').fill('mine')
-    // Without a listener the browser dismisses each question.
-    await button('Edit pirate').click()
-    await button('Sign out').click()
+    for (const name of ['Edit pirate', 'Sign out']) {
+      await button(name).click()
+      await page.getByRole('dialog').getByRole('button', { name: 'Cancel' }).click()
+    }
     const { personality } = await call<{ personality: object }>('GET', '/v1/personalities/terse')
     await call('PUT', '/v1/personalities/terse', { ...personality, description: 'theirs' })
     await button('Save for the swarm').click()

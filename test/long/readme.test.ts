@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { spawnSync } from 'node:child_process'
+import { execSync, spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { delimiter, dirname, join } from 'node:path'
 import { test } from 'node:test'
@@ -19,6 +19,7 @@ test('the commands of README work in their order, and uninstall leaves nothing',
     JSON.stringify({ scripts: { test: 'node -e "require(\'left-pad\')"' } }),
   )
   writeFileSync(join(project, 'TROUBLESHOOTING.md'), '## `zork: command not found`\nRun `make tools`.\n')
+  execSync('git add -A && git -c user.name=dev -c user.email=dev@example.com commit -qm Start', { cwd: project })
   // A separate home directory with an agent to connect.
   const { MCP_SWARM_STARTER: _starter, MCP_SWARM_STATE_DIR: _state, XDG_CONFIG_HOME: _config, ...rest } = home.env
   const env = {
