@@ -60,7 +60,8 @@ const SENDER = /^mcp-swarm[:,]? |, from mcp-swarm| \(information[^)]*\)/g
 
 /** Returns the start of an agent's text, as a line for its user. */
 function noteOf(text: string): string {
-  const note = `mcp-swarm told the agent: ${oneLine(text.replaceAll(SENDER, '').replaceAll('\n- ', ' '))}`
+  const [start = ''] = text.split(/(?<!:)\n/, 1)
+  const note = `mcp-swarm told the agent: ${oneLine(start.replaceAll(SENDER, '').replace('\n- ', ' '))}`
   return note.length > NOTE_CHARS ? `${firstChars(note, NOTE_CHARS).replace(/ \S*$/, '')} …` : note
 }
 

@@ -139,7 +139,7 @@ test('a hook works where curl is missing, and doctor warns of an earlier one tha
       encoding: 'utf8',
       env: { ...home.env, ...env },
     })
-    return stdout.includes('Fill it')
+    return stdout.includes('KNOWN FIX')
   })
   const doctor = async (): Promise<string> => (await home.cli(['doctor', '--name', 'alpha'], { env })).stdout
   assert.match(await doctor(), /✓ Claude Code +connected, with hooks/)
