@@ -126,7 +126,7 @@ export function* listItems(node: RequestContext, input: ListInput): Steps<ItemPa
   const words = wordsIn(input)
   const packages = (input.package ?? []).map((text) => parseDependency('package', text))
   const runtimes = (input.runtime ?? []).map((text) => parseDependency('runtime', text))
-  const home = input.home === undefined ? undefined : node.scopes.keys(input.home)
+  const home = homesOf(node, input)
   const checksContent = packages.length + runtimes.length > 0 || home !== undefined
   const limit = checksContent || input.status !== undefined || input.failed ? FILTERED_HITS : HITS
   const facets = facetsOf(node, input, packages, runtimes)
@@ -268,7 +268,7 @@ function facetsOf(
   runtimes: readonly Dependency[],
 ): readonly (readonly string[])[] {
   const { author, code, kind, language, os, project, q = '', since, tag = [], tool, until, visibility } = input
-  const homes = input.home === undefined ? [] : node.scopes.keys(input.home)
+  const homes = homesOf(node, input) ?? []
   const one = (name: Parameters<typeof facet>[0], value: string | undefined): readonly (readonly string[])[] =>
     value === undefined ? [] : [[facet(name, value)]]
   const byAuthor = (nodes: readonly string[]): readonly string[] => nodes.map((id) => facet('author', id))
@@ -310,6 +310,9 @@ function nodesNamed({ authors, ledger, now }: TrustService, called: string): rea
   if (isNodeId(called) && called.length >= NODE_ID_CHARS_MIN) return [called]
   throw unknownValue('author', called, [...new Set([...ledger.authors].map(nameOf))])
 }
+
+const homesOf = ({ scopes }: RequestContext, { home }: ListInput): readonly string[] | undefined =>
+  home === undefined ? undefined : scopes.keys(home)
 
 function projectFacets({ scopes }: RequestContext, url: string): readonly string[] {
   const keys = scopes.keys(url)
