@@ -6,13 +6,13 @@ import { findRoot } from '../repository/index.ts'
 import { type Common, findRunningNode } from './client.ts'
 import { findingsIn, findUnknown, type LearnedFix, pastSessions, saveLearned } from './learning.ts'
 import { counted, dim, joinLines, out, paint, plain } from './print.ts'
-import { answerTo, isAtTerminal } from './text-editor.ts'
+import { isAtTerminal, isWanted } from './text-editor.ts'
 
 /* The end of `connect`: reads the past sessions of the machine's agents, and shows what was most useful in them. */
 
 const SHOWN_MAX = 3
 const LINE_CHARS = 100
-const QUESTION = '\nRead the past sessions of your agents? What is found stays on this machine. [Y/n] '
+const QUESTION = '\nRead the past sessions of your agents? What is found stays on this machine.'
 
 interface Highlight {
   readonly kind: 'flaky' | 'recurs' | 'works'
@@ -62,8 +62,7 @@ const bestOf = (...kinds: readonly (readonly Highlight[])[]): readonly Highlight
 export async function offerFirstLook(flags: Common): Promise<void> {
   if (!isAtTerminal()) return out('To use what your agents found out in past sessions: mcp-swarm learn')
   const node = await findRunningNode(flags).catch(() => undefined)
-  const answer = node && (await answerTo(QUESTION))
-  if (!node || answer === undefined || /^\s*n/i.test(answer)) return out('To read them later: mcp-swarm learn')
+  if (!node || !(await isWanted(QUESTION))) return out('To read them later: mcp-swarm learn')
   const runs: PastRun[] = []
   let count = 0
   const noted = (session: Transcript): Transcript => {

@@ -4,7 +4,7 @@ import { answeringNode, call, environmentHeader, type LocalNode, type Reply } fr
 import type { Flags } from './commands.ts'
 import { paint, plain, say } from './print.ts'
 import type { RunAnswer } from './run-watch.ts'
-import { answerTo } from './text-editor.ts'
+import { answerTo, isWanted } from './text-editor.ts'
 
 /* Reports the commands of `run` to the node, which answers their failures and captures their fixes. */
 
@@ -85,7 +85,7 @@ export async function finishCapture(
     return offerLesson(node, started)
   }
   if (!process.stdin.isTTY) return say('mcp-swarm: the fix is not saved: capture is "ask", and there is no terminal.')
-  if (!(await isWanted(plain(captured)))) return
+  if (!(await isWanted(`\n${plain(captured)}`))) return
   const kept = await call(node, 'POST /v1/captures/:capture/keep', {
     timeoutMs: ASK_MS_MAX,
     params: { capture: draft },
@@ -107,9 +107,4 @@ async function offerLesson(node: LocalNode, started: number): Promise<void> {
     body: { capture: wanted.id, cause },
   })
   say(`Saved in ${item}.`)
-}
-
-async function isWanted(question: string): Promise<boolean> {
-  const answer = await answerTo(`\n${question} [Y/n] `)
-  return answer !== undefined && !/^\s*n/i.test(answer)
 }

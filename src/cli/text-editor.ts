@@ -32,6 +32,12 @@ export async function answerTo(question: string, waitMs?: number): Promise<strin
   return answer
 }
 
+/** Asks a question to which Enter says yes, and Ctrl-D and Ctrl-C no. */
+export async function isWanted(question: string): Promise<boolean> {
+  const answer = await answerTo(`${question} [Y/n] `)
+  return answer !== undefined && !/^\s*n/i.test(answer)
+}
+
 interface Edit<Result> {
   /** Name of the file; its extension tells the editor the format. */
   readonly name: string

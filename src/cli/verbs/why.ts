@@ -12,7 +12,7 @@ import { beforeSignal } from '../exit.ts'
 import { endLaunched, launch } from '../launch.ts'
 import { findProgram } from '../launcher.ts'
 import { paint, plain, say, show, wrongUsage } from '../print.ts'
-import { answerTo, isAtTerminal } from '../text-editor.ts'
+import { isAtTerminal, isWanted } from '../text-editor.ts'
 import { usersEnvironment } from '../windows.ts'
 import { readUpgrades } from './forecast.ts'
 import { EXIT_NOTHING_KNOWN } from './resolve.ts'
@@ -97,8 +97,8 @@ async function offerLastFailed(node: LocalNode | undefined, root: string) {
     command: reply.last_failed.command,
     cwd: join(root, reply.last_failed.folder),
   })
-  const answer = await answerTo(`Find out why \`${plain(command)}\` fails, by running it in a copy? [Y/n] `)
-  return answer === undefined || /^\s*n/i.test(answer) ? undefined : { words: [command], cwd }
+  const question = `Find out why \`${plain(command)}\` fails, by running it in a copy?`
+  return (await isWanted(question)) ? { words: [command], cwd } : undefined
 }
 
 function trialText({ ms, outcome, state: { commit, files, held, isFresh } }: Trial): string {
