@@ -5,14 +5,15 @@ import { normalCode, printedCode, systemCall } from './codes.ts'
 import { LAYERS_MAX, MESSAGE_CHARS_MAX, OCCURRENCES_MAX } from './limits.ts'
 import { mask } from './mask.ts'
 import { type DraftOccurrence, type ErrorRole, type Occurrence, WEIGHT } from './occurrence.ts'
-import { environmentOf, type Runtime } from './parse/all.ts'
+import { environmentOf, linesWithVersions, type Runtime } from './parse/all.ts'
 import { isWeak, outsideDocument } from './parse/documents.ts'
 import { fallback } from './parse/fallback.ts'
 import { LOGGED_FRAME } from './parse/frames.ts'
 import { lineReader, type LineReader, lineReaders } from './parse/lines.ts'
-import { isRoutine } from './parse/noise.ts'
+import { isRoutine, mayBeCause } from './parse/noise.ts'
 import { languageOf, placeOf } from './parse/place.ts'
 import { withReason } from './parse/reason.ts'
+import { failingRegions } from './parse/regions.ts'
 import { failedSteps, type ParseStep, stepOf, survivedParts } from './parse/steps.ts'
 import { chained } from './parse/traceback.ts'
 import { choose, repeatKey } from './primary.ts'
@@ -33,16 +34,33 @@ export interface Parsed {
   readonly hasCause: boolean
   /** The first line of the first failed step, if the primary error is in it; else 0. */
   readonly stepStart: number
-  /** Occurrences found, also beyond OCCURRENCES_MAX. */
+  /** Occurrences in the lines that were read, also beyond OCCURRENCES_MAX. */
   readonly count: number
   /** Runtimes and tools whose versions the text names. */
   readonly environment: readonly Runtime[]
 }
 
-/** Finds the errors in terminal text. Never throws; linear in the text. */
+/** Finds the errors in terminal text. A long log is read whole only if its failing regions do not explain it. Never throws. */
 export function parse(text: string, exitCode?: number): Parsed {
+  const regions = failingRegions(text)
+  const near = regions.length > 0 ? parseLines(clean(text, regions), exitCode) : undefined
+  if (!near || !explains(near)) return parseLines(clean(text), exitCode)
+  const named = clean(linesWithVersions(text)).lines
+  return { ...near, environment: environmentOf([...named, ...near.cleaned.lines]) }
+}
+
+/** Lines above an error that must have been read too: it may be the end of a longer one, or one of a series. */
+const LINES_ABOVE_MIN = 40
+
+/** Returns whether the primary error of some regions is clear, and has nothing to do with the lines that were left out. */
+function explains({ cleaned: { origins }, occurrences: [primary] }: Parsed): boolean {
+  if (!primary || primary.weight <= WEIGHT.labelled || !mayBeCause(primary)) return false
+  const [above, own] = [origins[primary.start - LINES_ABOVE_MIN], origins[primary.start] ?? 0]
+  return above !== undefined && above < own && own - above <= 2 * LINES_ABOVE_MIN
+}
+
+function parseLines(printed: CleanedText, exitCode: number | undefined): Parsed {
   const aliases = new PathAliases()
-  const printed = clean(text)
   const inDiff = diffLines(printed.lines)
   const toRead = (line: string, at: number): string =>
     inDiff.has(at) ? '' : aliases.applyToDrives(aliases.apply(line))

@@ -126,6 +126,17 @@ export function environmentOf(lines: readonly string[]): readonly Runtime[] {
   return [...found].map(([name, version]) => ({ name, version }))
 }
 
+/** The same patterns for lines that still have their prefixes. */
+const ANYWHERE = VERSIONS.map(([, { source }]) => new RegExp(source.replaceAll(/\^|\$/g, '')))
+
+/** Returns for each runtime the first line of a printed text that may name its version, in their order. */
+export const linesWithVersions = (text: string): string =>
+  ANYWHERE.map((pattern) => text.search(pattern))
+    .filter((at) => at >= 0)
+    .toSorted((a, b) => a - b)
+    .map((at) => text.slice(text.lastIndexOf('\n', at) + 1, at + VERSION_LINE_CHARS).split('\n', 1)[0])
+    .join('\n')
+
 export interface Program {
   readonly name: string
   /** True when all errors in its output are its own. */

@@ -1,3 +1,4 @@
+import { rememberingWeakly } from '../../common/index.ts'
 import { DIAGNOSTICS, type Runner } from './runners.ts'
 
 /* Applies one row of `runners.ts` to an output. */
@@ -18,15 +19,41 @@ const TEXT_CHARS = 6_000
 /** Characters above a test in which its suites are looked for. */
 const SUITE_CHARS = 50_000
 
-export const matchesOf = (text: string, pattern: RegExp | undefined): readonly RegExpExecArray[] =>
-  pattern ? [...text.matchAll(pattern).take(4 * FAILURES_MAX)] : []
+/** An output, and the position at which each of its lines begins. */
+export interface IndexedOutput {
+  readonly text: string
+  readonly starts: readonly number[]
+}
+
+export function outputFrom(lines: readonly string[]): IndexedOutput {
+  const starts = [0]
+  for (const { length } of lines) starts.push((starts.at(-1) ?? 0) + length + 1)
+  return { text: `${lines.join('\n')}\n`, starts }
+}
+
+const sticky = rememberingWeakly((pattern: RegExp) => new RegExp(pattern, 'my'))
+
+/** Tries a pattern at the start of each line, which takes a third of the time of a search. */
+export function matchesOf({ starts, text }: IndexedOutput, pattern: RegExp | undefined): readonly RegExpExecArray[] {
+  const [atLine, found] = [pattern && sticky(pattern), [] as RegExpExecArray[]]
+  let end = 0
+  for (const start of starts) {
+    if (!atLine || found.length === 4 * FAILURES_MAX) break
+    atLine.lastIndex = start
+    const match = start < end ? null : atLine.exec(text)
+    if (!match) continue
+    found.push(match)
+    end = atLine.lastIndex
+  }
+  return found
+}
 
 /** Returns the parts of a name with one separator, and without line numbers. */
 const partsOf = ([, ...groups]: readonly (string | undefined)[]): readonly string[] =>
   groups.flatMap((one) => one?.replace(/:\d+:\d+(?= ›)/, '').replaceAll(/ › |\n +/g, ' > ') ?? [])
 
 /** Returns the headings, each with its text. Tests with one error have their headings one below the other. */
-function blocksIn(output: string, { ends, heading, isTextAbove, listed, summary }: Runner) {
+function blocksIn(output: IndexedOutput, { ends, heading, isTextAbove, listed, summary }: Runner) {
   const headings = matchesOf(output, heading)
   const marks = [...headings, ...matchesOf(output, ends), ...matchesOf(output, summary)].toSorted(
     (a, b) => a.index - b.index,
@@ -35,8 +62,8 @@ function blocksIn(output: string, { ends, heading, isTextAbove, listed, summary 
   const blocks = headings.map((match) => {
     const [from, to] = isTextAbove
       ? [endOf(marks.findLast(({ index }) => index < match.index)), match.index]
-      : [endOf(match), marks.find(({ index }) => index >= endOf(match))?.index ?? output.length]
-    return { match, text: output.slice(from, Math.min(to, from + TEXT_CHARS)).replace(/^\s*\n|^\s+$/, '') }
+      : [endOf(match), marks.find(({ index }) => index >= endOf(match))?.index ?? output.text.length]
+    return { match, text: output.text.slice(from, Math.min(to, from + TEXT_CHARS)).replace(/^\s*\n|^\s+$/, '') }
   })
   if (listed || isTextAbove) return blocks
   return blocks.map((one, at) =>
@@ -60,7 +87,7 @@ function suitesOf(output: string, match: RegExpExecArray, suite: RegExp): readon
   return suites.toReversed()
 }
 
-export function failuresIn(output: string, runner: Runner): readonly PrintedFailure[] {
+export function failuresIn(output: IndexedOutput, runner: Runner): readonly PrintedFailure[] {
   const { flaky, isKnownByLast, listed, scope, suite } = runner
   const [blocks, scopes] = [blocksIn(output, runner), matchesOf(output, scope?.line)]
   const retried = matchesOf(output, flaky).join('\n')
@@ -78,14 +105,14 @@ export function failuresIn(output: string, runner: Runner): readonly PrintedFail
     const [block] =
       headed.entries().find(([, one]) => [name, short].includes(one) || one.startsWith(`${name} > `)) ?? []
     if (block) headed.delete(block)
-    const behind = /^ - (.*)/.exec(output.slice(match.index + match[0].length, match.index + TEXT_CHARS))?.[1]
+    const behind = /^ - (.*)/.exec(output.text.slice(match.index + match[0].length, match.index + TEXT_CHARS))?.[1]
     return { match, text: block?.text ?? behind ?? '' }
   }
   const list = new Map(matchesOf(output, listed).map((match) => [namedBy(match).join(), match]))
   const found = listed ? [...list.values()].slice(0, FAILURES_MAX).map(withText) : blocks.slice(0, FAILURES_MAX)
   const all = found.map(({ match, text }): PrintedFailure => {
     const named = namedBy(match)
-    const parts = named.toSpliced(-1, 0, ...(suite ? suitesOf(output, match, suite) : []))
+    const parts = named.toSpliced(-1, 0, ...(suite ? suitesOf(output.text, match, suite) : []))
     const isRetried = retried !== '' && retried.includes(match.findLast(Boolean) ?? '')
     return { parts, key: named.slice(isKnownByLast ? -1 : 0).join(' > '), text, isRetried }
   })
@@ -105,7 +132,10 @@ function withoutRepeats(all: readonly PrintedFailure[]): readonly PrintedFailure
 }
 
 /** Returns the diagnostics of the first compiler or linter that has any. The text of each says how often it occurs. */
-export function diagnosticsIn(output: string): { readonly runner: string; readonly all: readonly PrintedFailure[] } {
+export function diagnosticsIn(output: IndexedOutput): {
+  readonly runner: string
+  readonly all: readonly PrintedFailure[]
+} {
   for (const { file, line, name } of DIAGNOSTICS) {
     const found = matchesOf(output, line).slice(0, FAILURES_MAX)
     const files = found.length > 0 ? matchesOf(output, file) : []

@@ -2,7 +2,7 @@ import { firstChars, lastChars, oneLine, shortHash } from '../../common/index.ts
 import { redactOutput } from '../../privacy/safety/index.ts'
 import { withoutEscapes } from '../text/clean.ts'
 import { REPORT } from '../text/escaped.ts'
-import { diagnosticsIn, failuresIn, matchesOf, type PrintedFailure } from './failures.ts'
+import { diagnosticsIn, failuresIn, matchesOf, outputFrom, type PrintedFailure } from './failures.ts'
 import { readJunit } from './junit.ts'
 import { RUNNERS } from './runners.ts'
 
@@ -36,15 +36,15 @@ export interface TestReport {
 
 /** The end of an output that is read. Characters. */
 const OUTPUT_CHARS = 2 * 1024 * 1024
+const LINE_CHARS = 600
 const NAME_CHARS = 200
 const ERROR_LINES = 6
 
-const LONG_LINE = /^(.{600}).+/gm
 /** A line of `gh run view --log`: its job and step. */
-const JOB = /^([^\t\n]{1,200})\t[^\t\n]{0,200}\t(?=\ufeff?\d{4}-\d\d-\d\dT)/gm
+const JOB = /^([^\t\n]{1,200})\t[^\t\n]{0,200}\t(?=\ufeff?\d{4}-\d\d-\d\dT)/
 /** What GitHub, BuildKit, Turborepo, pnpm and Compose put before each line. */
 const PREFIX =
-  /^(?:\d{4}-\d\d-\d\dT[\d:.]+Z (?:##\[\w+\])?)?(?:#\d+ [\d.]+ |[@\w./-]+[: ](?:test|lint|build|check|typecheck)[\w:-]*: ?|[\w.-]+-\d +\| )?/gm
+  /^(?:\d{4}-\d\d-\d\dT[\d:.]+Z (?:##\[\w+\])?)?(?:#\d+ [\d.]+ |[@\w./-]+[: ](?:test|lint|build|check|typecheck)[\w:-]*: ?|[\w.-]+-\d +\| )?/
 /** Lines of a failure that change with the code around it: frames, source lines, and the fields of TAP. */
 const AROUND =
   /^(?:at |❯ |>? ?\d+ ?\||\||\^|---$|thread '|\S+:\d+:(?: in \S+| \w+)?$|(?:duration_ms|location|type|failureType|stack):|error: \|-|\S+ \(\S+:\d+:\d+\)$)/
@@ -61,8 +61,11 @@ const sumOf = (summary: string, counts: RegExp): number =>
 
 /** Returns the jobs in the log of a build, each with its lines; none for any other text. */
 export function jobsIn(log: string): ReadonlyMap<string, string> {
-  const [first] = firstChars(log, 1_000).matchAll(JOB)
-  const lines = first ? lastChars(log, 8 * OUTPUT_CHARS).split('\n') : []
+  const lines = firstChars(log, 1_000)
+    .split('\n')
+    .some((line) => JOB.test(line))
+    ? lastChars(log, 8 * OUTPUT_CHARS).split('\n')
+    : []
   const jobs = Map.groupBy(lines, (line) => line.slice(0, line.indexOf('\t') + 1).trim())
   jobs.delete('')
   return new Map(jobs.entries().map(([job, own]) => [job, own.join('\n')]))
@@ -116,7 +119,8 @@ export function readTests(given: string, folder?: string): TestReport {
     const { all, ran } = readJunit(given)
     return reportOf('junit', all, { ran, isWhole: ran > 0 })
   }
-  const output = `${withoutEscapes(lastChars(given, OUTPUT_CHARS)).replaceAll(JOB, '').replaceAll(LONG_LINE, '$1').replaceAll(PREFIX, '')}\n`
+  const lines = withoutEscapes(lastChars(given, OUTPUT_CHARS)).split(/[\n\r]/)
+  const output = outputFrom(lines.map((line) => line.replace(JOB, '').slice(0, LINE_CHARS).replace(PREFIX, '')))
   const found = RUNNERS.map((runner) => ({
     runner,
     all: failuresIn(output, runner),

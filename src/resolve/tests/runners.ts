@@ -1,4 +1,4 @@
-/* How test runners, compilers and linters report their failures. All patterns match lines of a whole output. */
+/* How test runners, compilers and linters report their failures. All patterns are tried at the start of each line of a whole output. */
 
 export interface Runner {
   readonly name: string

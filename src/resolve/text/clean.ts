@@ -14,6 +14,12 @@ import { unwrapExport, unwrapRecords } from './records.ts'
 import { withBodiesJoined } from './response-body.ts'
 import { rejoin } from './wrapped.ts'
 
+/** A part of a text that consists of whole lines. Positions in UTF-16 units. */
+export interface Region {
+  readonly from: number
+  readonly to: number
+}
+
 /** Text without escapes and log prefixes. */
 export interface CleanedText {
   /** The cleaned lines; those logged at a quiet level begin with `INFO `. */
@@ -48,18 +54,12 @@ const MARKUP_START = /^\s*[`~s:]/
 const SPINNER = /^[\u2801-\u28ff]+(?: \S{1,200} {8,400}?(?=error: | {2}[x×] )|\s?)/
 const SECTION = /^(?:section_(?:start|end):\d+:\S*|::(?:group|endgroup|add-matcher)::.*)$/
 
-/** Removes everything that terminals, loggers and collectors add. Never throws. */
-export function clean(text: string): CleanedText {
-  const embedded = embeddedOutput(text)
+/** Removes everything that terminals, loggers and collectors add. With `regions`, reads only these. Never throws. */
+export function clean(text: string, regions?: readonly Region[]): CleanedText {
+  const embedded = regions ? undefined : embeddedOutput(text)
   const input = withLineFeeds(embedded ?? text)
-  const gap = gapToCut(input)
-  let marked: LinesWithLevels = renderLines(gap ? `${input.slice(0, gap.from)}\n${input.slice(gap.to)}` : input)
+  let marked = renderRegions(input, regions ?? regionsToKeep(input))
   if (embedded !== undefined) marked = { ...marked, origins: marked.origins.map(() => 0) }
-  else if (gap) {
-    const head = countNewlines(input, 0, gap.from)
-    const missing = countNewlines(input, gap.from, gap.to) - 1
-    marked = { ...marked, origins: marked.origins.map((at) => (at > head ? at + missing : at)) }
-  }
   marked = oldestFirst(marked)
   for (let round = 0; round < LAYERS_MAX; round++) {
     // Quoted text is indented as a whole, prefixes included.
@@ -77,7 +77,7 @@ export function clean(text: string): CleanedText {
 export function restored(text: string): string {
   const output = embeddedOutput(text) ?? text
   const input = withLineFeeds(output)
-  if (gapToCut(input) !== undefined) return output
+  if (regionsToKeep(input).length > 1) return output
   const { isChanged, lines } = renderLines(input)
   return isChanged ? lines.join('\n') : output
 }
@@ -98,22 +98,39 @@ export const translated = (text: string): string => (text.length > PASTED_CHARS_
 /** Takes carriage returns for line ends in a text that has no other. */
 const withLineFeeds = (text: string): string => (text.includes('\n') ? text : text.replaceAll('\r', '\n'))
 
-/** Returns the range to cut from the middle of an overlong text; undefined if the text fits. */
-function gapToCut(text: string): { readonly from: number; readonly to: number } | undefined {
+/** Returns a whole text, or the beginning and the end of an overlong one. */
+function regionsToKeep(text: string): readonly Region[] {
   const isLong = text.length > INPUT_BYTES_MAX
+  const without = (from: number, to: number): readonly Region[] => [
+    { from: 0, to: from },
+    { from: to, to: text.length },
+  ]
   let from = -1
-  for (let line = 0; line < HEAD_LINES; line++) {
-    from = text.indexOf('\n', from + 1)
-    if (from < 0 && !isLong) return undefined
-    if (from < 0) break
-  }
-  let to = text.length
+  for (let line = 0; line < HEAD_LINES; line++) if ((from = text.indexOf('\n', from + 1)) < 0) break
+  let to = from < 0 && !isLong ? -1 : text.length
   for (let line = 0; line < TAIL_LINES && to > 0; line++) to = text.lastIndexOf('\n', to - 1)
-  if (!isLong) return from < to ? { from, to: to + 1 } : undefined
-  return {
-    from: from < 0 ? HEAD_CHARS : Math.min(from, HEAD_CHARS),
-    to: Math.max(to + 1, text.length - TAIL_CHARS),
-  }
+  if (!isLong) return from < to ? without(from, to + 1) : [{ from: 0, to: text.length }]
+  return without(from < 0 ? HEAD_CHARS : Math.min(from, HEAD_CHARS), Math.max(to + 1, text.length - TAIL_CHARS))
+}
+
+/** Renders regions one below the other. Their lines keep the numbers that they have in the text. */
+function renderRegions(text: string, regions: readonly Region[]): LinesWithLevels {
+  if (regions.length === 1 && regions[0]?.to === text.length) return renderLines(text)
+  let [line, last] = [0, 0]
+  const parts = regions.map(({ from, to }) => {
+    line += countNewlines(text, last, from)
+    last = from
+    return {
+      first: line,
+      rows: text
+        .slice(from, to)
+        .replace(/\r?\n$/, '')
+        .split('\n'),
+    }
+  })
+  const numbers = parts.flatMap(({ first, rows }) => rows.map((_, at) => first + at))
+  const rendered = renderLines(parts.flatMap(({ rows }) => rows).join('\n'))
+  return { ...rendered, origins: rendered.origins.map((at) => numbers[at] ?? at) }
 }
 
 function countNewlines(text: string, from: number, to: number): number {

@@ -115,3 +115,23 @@ test('an error of a step that passed is a warning, and is neither looked up nor 
   assert.ok(detail.prints.values().every(({ at }) => at === 0))
   assert.doesNotMatch(detail.excerpt, /no cache/)
 })
+
+test('only the failing regions of a long log are read, with its line numbers and versions', () => {
+  const cause = thrown('java.lang.IllegalStateException: the cart is closed')
+  const rows = ['openjdk version "21.0.2"', ...step(progress(9_000), cause), ...progress(9_000)]
+  const text = rows.map((row) => `2027-01-10T08:00:00.1234567Z ${row}`).join('\n')
+  assert.ok(parse(text).cleaned.lines.length < 1_000)
+  const { environment, primary } = understand({ text })
+  assert.deepEqual([primary?.message, primary?.span[0]], ['the cart is closed', rows.indexOf(cause[0] ?? '') + 1])
+  assert.deepEqual(environment, [{ name: 'java', version: '21.0.2' }])
+})
+
+test('a long log is read whole if its end names no clear error, or one of a series', () => {
+  const far = step(thrown('java.lang.IllegalStateException: the cart is closed'), progress(9_000))
+  assert.equal(understand({ text: far.join('\n') }).primary?.message, 'the cart is closed')
+  const errors = Array.from(
+    { length: 2_000 },
+    (_, at) => `src/a.ts(${at},1): error TS2304: Cannot find name 'part${at}'.`,
+  )
+  assert.equal(understand({ text: errors.join('\n') }).primary?.message, "Cannot find name 'part0'.")
+})

@@ -58,11 +58,11 @@ test('ignores quiet log lines and passing tests', () => {
 
 test('keeps the most specific of many occurrences, and counts all', () => {
   const { occurrences, count } = parse(
-    `${'error: again and again\n'.repeat(5000)}a.ts(1,1): error TS2304: Cannot find name 'a'.\n`,
+    `${'error: again and again\n'.repeat(2000)}a.ts(1,1): error TS2304: Cannot find name 'a'.\n`,
   )
   assert.equal(occurrences[0]?.code, 'TS2304')
   assert.ok(occurrences.length <= 200)
-  assert.equal(count, 5001)
+  assert.equal(count, 2001)
 })
 
 const PTH = `Error processing line 1 of /srv/venv/lib/python3.12/site-packages/shop.pth:
