@@ -116,7 +116,7 @@ const program = await build({
     'requests-worker': 'src/node/storage/requests-worker.ts',
     'memory-worker': 'src/node/storage/memory/memory-worker.ts',
     'search-worker': 'src/node/storage/search-worker.ts',
-    'log-worker': 'src/node/log-worker.ts',
+    'reader-worker': 'src/node/reader-worker.ts',
   },
   splitting: true,
   plugins: [englishOnly, usedBuiltins],

@@ -89,7 +89,7 @@ const modules: Readonly<Record<string, Rules>> = {
   'node/audit': {},
   'node/config': { packages: ['zod', 'yaml'] },
   'node/telemetry': { packages: ['pino'] },
-  node: { packages: ['zod'] },
+  node: { packages: ['workerpool', 'zod'] },
   why: {},
   cli: { packages: ['better-sqlite3', 'classic-level', 'commander', 'yaml'] },
 }

@@ -32,9 +32,9 @@ export {
   type PastFix,
   pastFixes,
   type PastRun,
-  pastRuns,
   type PastWay,
   pastWays,
+  readSession,
   type Transcript,
   transcripts,
 } from './transcripts.ts'

@@ -90,10 +90,13 @@ export interface PastFix {
 /** Reads the output of a failed command, once for all who ask. */
 const problemOf = rememberingWeakly(({ output }: PastCommand) => understand({ text: output, exitCode: 1 }))
 
-function endOf({ hasFailed, output }: PastCommand, bare: BareCommand): ReturnType<typeof endByOutput> {
-  if (isUnfinished(output)) return 'unclear'
-  return hasFailed ? 'failed' : bare.tail ? endByOutput(bare, output) : 'passed'
-}
+const ends = new WeakMap<PastCommand, ReturnType<typeof endByOutput>>()
+
+const endOf = (event: PastCommand, bare: BareCommand): ReturnType<typeof endByOutput> =>
+  ends.getOrInsertComputed(event, ({ hasFailed, output }) => {
+    if (isUnfinished(output)) return 'unclear'
+    return hasFailed ? 'failed' : bare.tail ? endByOutput(bare, output) : 'passed'
+  })
 
 /** Files in which agents keep their plans and notes. */
 const NOTES = new RegExp(
@@ -145,6 +148,12 @@ export async function pastWays(events: readonly Event[]): Promise<readonly PastW
   }
   return found
 }
+
+/** Returns what one session shows. With a `name` for it, its commands are listed too. */
+export const readSession = async (events: readonly Event[], name?: string) => ({
+  findings: [...pastFixes(events), ...(await pastWays(events))],
+  runs: name === undefined ? [] : pastRuns(events, name),
+})
 
 /** Finds fixes in the events of one session. Its record of edits takes the place of snapshots. */
 export function pastFixes(events: readonly Event[]): readonly PastFix[] {
@@ -200,7 +209,7 @@ export interface PastRun extends Pick<LoggedCommand, 'at' | 'errors' | 'session'
 }
 
 /** Lists the commands of one session, without their output. */
-export function pastRuns(events: readonly Event[], session: string): readonly PastRun[] {
+function pastRuns(events: readonly Event[], session: string): readonly PastRun[] {
   let failed: (BareCommand & { readonly output: string }) | undefined
   return events.flatMap((event) => {
     if ('command' in event && isLooking(event.command)) return []

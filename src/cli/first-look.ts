@@ -1,10 +1,10 @@
 import { basename } from 'node:path'
 import { firstLine } from '../answer/render/index.ts'
-import { type PastRun, pastRuns, type Transcript } from '../capture/index.ts'
+import type { PastRun } from '../capture/index.ts'
 import { obstaclesIn } from '../capture/recorder/index.ts'
 import { findRoot } from '../repository/index.ts'
 import { type Common, findRunningNode } from './client.ts'
-import { findingsIn, findUnknown, type LearnedFix, pastSessions, saveLearned } from './learning.ts'
+import { findUnknown, type LearnedFix, pastFindings, saveLearned } from './learning.ts'
 import { counted, dim, joinLines, out, paint, plain } from './print.ts'
 import { isAtTerminal, isWanted } from './text-editor.ts'
 
@@ -65,11 +65,11 @@ export async function offerFirstLook(flags: Common): Promise<void> {
   if (!node || !(await isWanted(QUESTION))) return out('To read them later: mcp-swarm learn')
   const runs: PastRun[] = []
   let count = 0
-  const noted = (session: Transcript): Transcript => {
-    runs.push(...pastRuns(session.events, String(count++)))
-    return session
+  const noted = (some: readonly PastRun[]): void => {
+    runs.push(...some)
+    count += 1
   }
-  const { found, skipped } = await findUnknown(node, findingsIn(Iterator.from(pastSessions()).map(noted)))
+  const { found, skipped } = await findUnknown(node, pastFindings(noted))
   // Only ways are saved unread: a fix may rest on a coincidence.
   const ways = found.filter(({ fix }) => 'tags' in fix)
   const kept = await saveLearned(

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
+import { Readable } from 'node:stream'
 import type { Fix } from '../answer/schemas/index.ts'
 import {
   AGREED_TAG,
@@ -11,16 +12,15 @@ import {
   isOtherFix,
   narrowestIn,
   type PastFix,
-  pastFixes,
+  type PastRun,
   type PastWay,
-  pastWays,
   type Transcript,
   transcripts,
   wayIn,
 } from '../capture/index.ts'
 import { asSwarmError, firstChars, FIXES_MAX, LEARN_AGENT, messageOf, WAY_TAG } from '../common/index.ts'
 import { unfinished } from '../common/files/index.ts'
-import { readCaptureMode } from '../node/index.ts'
+import { inReader, readCaptureMode, READERS_MAX } from '../node/index.ts'
 import { findProject, findRoot, readProjectSettings, removeOwnSecrets } from '../repository/index.ts'
 import { findSubfolders } from '../repository/snapshots/index.ts'
 import { call, type LocalNode, placeHeaders } from './client.ts'
@@ -54,16 +54,21 @@ const ORDER = ['', MACHINE, KEPT, DELETED, PATCHES]
 
 export type PastFinding = (PastFix | PastWay) & { readonly agent: string; readonly session: number }
 
-export const pastSessions = (): Iterable<Transcript> => transcripts(process.env['HOME'] || homedir(), process.env)
-
-/** Yields the fixes and ways in sessions, and shows how many are read. */
-export async function* findingsIn(sessions: Iterable<Transcript>): AsyncGenerator<PastFinding> {
+/** Yields the fixes and ways in the user's sessions, and shows how many are read. `onRuns` gets the commands of each. */
+export async function* pastFindings(onRuns?: (runs: readonly PastRun[]) => void): AsyncGenerator<PastFinding> {
   const shown = progress((count) => `reading past sessions … ${count}`)
-  let session = 0
+  let count = 0
+  const read = async ({ agent, events }: Transcript) => {
+    const session = ++count
+    return { agent, session, ...(await inReader('readSession', events, onRuns && String(session))) }
+  }
+  const sessions: AsyncIterable<Awaited<ReturnType<typeof read>>> = Readable.from(
+    transcripts(process.env['HOME'] || homedir(), process.env),
+  ).map(read, { concurrency: 2 * READERS_MAX })
   try {
-    for (const { agent, events } of sessions) {
-      session += 1
-      for (const one of [...pastFixes(events), ...(await pastWays(events))]) yield { ...one, agent, session }
+    for await (const { findings, runs, ...where } of sessions) {
+      onRuns?.(runs)
+      for (const one of findings) yield { ...one, ...where }
       shown.add(1)
     }
   } finally {

@@ -103,7 +103,7 @@ export function remembering<Value extends object | string>(
     entriesMax = Infinity,
     totalMax,
   }: Readonly<{ charsMax: number; entriesMax?: number; totalMax: number }>,
-): (text: string) => Value {
+): Remembering<Value> {
   // Uses two generations, because finding a Map's oldest entry has to skip all previously deleted ones.
   let young = new Map<string, Value>()
   let old = young
@@ -112,16 +112,26 @@ export function remembering<Value extends object | string>(
     young = old = new Map()
     total = 0
   })
-  return (text) => {
-    const known = young.get(text)
-    if (known !== undefined) return known
-    const value = old.get(text) ?? make(text)
+  const set = (text: string, value: Value): Value => {
     if (text.length > charsMax) return value
     young.set(text, value)
     total += text.length
     if (total >= totalMax || young.size >= entriesMax) [old, young, total] = [young, new Map(), 0]
     return value
   }
+  const wouldKeep = (text: string): boolean => text.length <= charsMax && !young.has(text) && !old.has(text)
+  return Object.assign((text: string) => young.get(text) ?? set(text, old.get(text) ?? make(text)), {
+    set,
+    wouldKeep,
+  })
+}
+
+interface Remembering<Value> {
+  (text: string): Value
+  /** Adds a value that was made elsewhere. */
+  set(text: string, value: Value): Value
+  /** Returns whether the cache lacks a text that is short enough for it. */
+  wouldKeep(text: string): boolean
 }
 
 /** Memoizes the pure function `make` for as long as its argument, which must not change, is alive. */

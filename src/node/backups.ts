@@ -32,8 +32,8 @@ import {
   readBackup,
 } from './storage/index.ts'
 
-/** Revisions restored per batch: a few milliseconds of signature checks, after which other work can run. */
-const BATCH = 64
+/** Revisions restored per batch: one transaction, after which other work can run. */
+const BATCH = 128
 /** Retries of a batch while the node is overloaded, about 5 s in total. */
 const RETRIES = { max: 19, pauseMs: 250 }
 /** Interval for checking whether a backup is due; shorter while there is nothing to back up yet. Milliseconds. */

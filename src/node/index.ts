@@ -6,6 +6,7 @@ export { findItemsWithSecrets, moveMemory, restoreLater } from './stopped-node.t
 export { memoryUrl } from './memory-module.ts'
 export { renewIdentity } from './membership.ts'
 export { type NodeOptions, type RunningNode, startNode } from './node.ts'
+export { inReader, READERS_MAX } from './reader-pool.ts'
 export { addressFaults, checkKeyFiles, settingFileFaults } from './start-checks.ts'
 export { countUnsentItems } from './sync-time.ts'
 export { isTokenSpent, tokenOf } from './token.ts'

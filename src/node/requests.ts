@@ -7,10 +7,10 @@ import { withDraft } from './adviser/index.ts'
 import type { NodeContext } from './context.ts'
 import { type Ask, isChange, isDecision, type Request } from './engine/index.ts'
 import { problemOf } from './engine/context/index.ts'
-import { LargeLogs } from './large-logs.ts'
 import { memoryFor } from './memory-module.ts'
 import { createMemoryNodeChooser } from './memory-node.ts'
 import type { Modules } from './modules.ts'
+import { ReadAhead } from './read-ahead.ts'
 import { type AwaitedFixes, isFailure, withMemory } from './reports/index.ts'
 import type { Core } from './start-engine.ts'
 import type { Admitted } from './swarm-entry.ts'
@@ -33,7 +33,7 @@ export function wayOfRequests(
 ): Pick<GatewayParts, 'ask' | 'askAgain' | 'clones' | 'memory' | 'readErrors'> {
   const { config, remark } = context
   const { adviser, awaited, engine, entry, errors, key, own, sharing, starter, traffic } = parts
-  const largeLogs = new LargeLogs()
+  const readAhead = new ReadAhead()
   const scopes = new Scopes(sharing)
   const keysOf = remembering((name) => scopes.keys(name), KEYS)
 
@@ -54,7 +54,7 @@ export function wayOfRequests(
   }
 
   async function answer(request: Request): Promise<object> {
-    const reply = await largeLogs.afterReading(request, () => engine.ask(request.kind, request.input))
+    const reply = await readAhead.afterReading(request, () => engine.ask(request.kind, request.input))
     if (request.kind === 'share' || request.kind === 'widen')
       awaited.learned().catch((error: unknown) => remark('warn', String(error)))
     return reply
@@ -83,7 +83,7 @@ export function wayOfRequests(
     ask: asAsk(ask),
     askAgain: asAsk(answer),
     memory,
-    readErrors: (input) => largeLogs.afterReading({ kind: 'resolve', input }, async () => problemOf(input)),
+    readErrors: (input) => readAhead.afterReading({ kind: 'resolve', input }, async () => problemOf(input)),
     clones: {
       keys: () => own()?.projects.names().flatMap(keysOf) ?? [],
       find: (wanted) => own()?.projects.find((name) => keysOf(name).includes(wanted)),

@@ -17,6 +17,7 @@ import { testForTexts } from './erased-texts.ts'
 import { keepMembership } from './membership.ts'
 import { answered, serveMemory } from './memory-module.ts'
 import type { Modules } from './modules.ts'
+import { readItemErrors } from './read-ahead.ts'
 import { BY_KEY, ErrorCounts, type Reports, Traffic } from './reports/index.ts'
 import { createPlaceCheck, loadOrigin, loadSleepTime, renewOrigin, saveSleepTime } from './state-dir.ts'
 import type { NodeData, Stored } from './stores.ts'
@@ -101,6 +102,7 @@ export async function startEngine(context: StartContext, parts: CoreParts, store
       modules: names,
       questions: config.questions,
       pause: setImmediate,
+      readAhead: (errors, resume) => void readItemErrors(errors).then(resume),
       catchUp: () => ticker?.catchUp(),
       reschedule: () => ticker?.reschedule(),
       onEvent,

@@ -34,7 +34,7 @@ export {
   isForOtherTest,
   SAME_NAME,
 } from './match/reasons.ts'
-export { beforeRedaction, redactedInput, redactedOutput, shortenedOutput, storedExcerpt } from './stored-output.ts'
+export { redactedInput, redactedOutput, shortenedOutput, storedExcerpt } from './stored-output.ts'
 export { isPassed } from './text/document-like.ts'
 export { programOf } from './parse/all.ts'
 export { languagesDiffer } from './parse/place.ts'
@@ -53,7 +53,15 @@ export type {
   SearchIndex,
   SearchQuery,
 } from './search/search.ts'
-export { failedTestOf, isRecognised, type Problem, type ProblemInput, showsError, understand } from './understand.ts'
+export {
+  failedTestOf,
+  isRecognised,
+  isUnread,
+  type Problem,
+  type ProblemInput,
+  showsError,
+  understand,
+} from './understand.ts'
 export { readError } from './read-output.ts'
 export {
   heldReading,
@@ -61,7 +69,10 @@ export {
   isSameInput,
   outputOf,
   type Reading,
+  importedOutputOf,
+  readForItems,
   readText,
+  rememberForItems,
   type TextToRead,
 } from './readings.ts'
 export { type FailedTest, jobsIn, readTests, type TestReport } from './tests/report.ts'

@@ -1,10 +1,10 @@
-import { type ReadOutput, readOutput } from './read-output.ts'
-import { type Problem, type ProblemInput, understand } from './understand.ts'
+import { remembering } from '../common/index.ts'
+import { redact } from '../privacy/safety/index.ts'
+import { readError, type ReadOutput, readOutput } from './read-output.ts'
+import { beforeRedaction } from './stored-output.ts'
+import { type Problem, type ProblemInput, rememberProblem, understand } from './understand.ts'
 
-/*
- * Reading a megabyte of log takes 0.2 s. So the node has another thread read a large text first, and holds the result
- * here while the request runs. Reading is pure: a held result changes no answer.
- */
+/* What other threads read before a request runs. Reading is pure, so a held result changes no answer. */
 
 /** The results of reading a text. */
 export interface Reading {
@@ -40,3 +40,28 @@ export const heldReading = ({ needs, ...asked }: TextToRead): Reading | undefine
 /** Returns what is stored of an output. */
 export const outputOf = (text: string): ReadOutput =>
   heldReading({ text, needs: 'output' })?.output ?? readOutput(text)
+
+/** Returns what is stored of an imported output. Secrets are not guessed: that must not change the items of an export. */
+export const importedOutputOf = remembering(
+  (raw): ReadOutput => {
+    const { found, text } = redact(beforeRedaction(raw))
+    return { ...readError(text), found, secrets: [] }
+  },
+  { charsMax: 32_000, totalMax: 2_000_000, entriesMax: 600 },
+)
+
+/** Reads imported outputs, and understands the stored errors of these and of other items. */
+export function readForItems(imported: readonly string[], stored: readonly string[]) {
+  const outputs = new Map(imported.map((raw) => [raw, importedOutputOf(raw)]))
+  const texts = [...outputs.values().map(({ error }) => error.sample ?? ''), ...stored]
+  const problems = texts.map((text) => {
+    const { detail, environment, occurrences, primary, query } = understand({ text })
+    return [text, { detail, environment, occurrences, primary, query }] as const
+  })
+  return { outputs, problems }
+}
+
+export function rememberForItems({ outputs, problems }: ReturnType<typeof readForItems>): void {
+  for (const [raw, output] of outputs) importedOutputOf.set(raw, output)
+  for (const [text, problem] of problems) rememberProblem(text, problem)
+}

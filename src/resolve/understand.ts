@@ -118,15 +118,25 @@ export function understand(input: ProblemInput): Problem {
   return isText ? understandText(text) : understandUncached(input)
 }
 
-/**
- * Cached, because a new item's error is read when it is shared, compared and indexed. An import shares up to 512
- * other items before one is indexed.
- */
+/** Cached, because a new item's error is read when it is shared, compared and indexed, and an import is ahead of the index. */
 const understandText = remembering((text) => understandUncached({ text }), {
-  charsMax: 4_000,
-  totalMax: 500_000,
-  entriesMax: 600,
+  charsMax: 32_000,
+  totalMax: 2_000_000,
+  entriesMax: 1_200,
 })
+
+export const isUnread = (text: string): boolean => understandText.wouldKeep(text)
+
+/** Keeps what another thread has understood of a text. */
+export function rememberProblem(text: string, problem: Omit<Problem, 'further'>): void {
+  const whole = lazily(() => understandUncached({ text }))
+  understandText.set(text, {
+    ...problem,
+    get further() {
+      return whole().further
+    },
+  })
+}
 
 /** The errors of a text, the primary one first, and the lines that they were read from. */
 interface Reading {
@@ -225,7 +235,7 @@ function problemOf(input: ProblemInput, reading: Reading, margin: number): Omit<
       words: hashesOf([...new Set([...said, ...distinctTerms(context)])].slice(0, WORDS_MAX)),
       vocabulary: new Set(hashesOf(all)),
       telling: new Set(hashesOf(all.filter((word) => isTelling(word)))),
-      earlier: earlierErrors(occurrences, margin).map(({ template }) => templateWords(template)),
+      earlier: earlierErrors(occurrences, lines, margin).map(({ template }) => templateWords(template)),
       libraries: hashesOf(librariesIn(excerpt)),
       cause,
       isGeneric: primary !== null && hasManyCauses(primary),
@@ -283,10 +293,19 @@ function withoutWarningsAbove(around: readonly string[], primary: Occurrence | n
   return around.filter((line, at) => !primary || at >= last || !WARNING.test(line))
 }
 
-const earlierErrors = ([primary, ...others]: readonly Occurrence[], margin: number): readonly Occurrence[] =>
+const earlierErrors = (
+  [primary, ...others]: readonly Occurrence[],
+  lines: readonly string[],
+  margin: number,
+): readonly Occurrence[] =>
   others.filter(
-    ({ end, role, type }) =>
-      primary && role === 'other' && type !== undefined && end <= primary.start && primary.start - end < margin,
+    ({ end, role, start, type }) =>
+      primary &&
+      role === 'other' &&
+      type !== undefined &&
+      end <= primary.start &&
+      primary.start - end < margin &&
+      !WARNING.test(lines[start] ?? ''),
   )
 
 /** Errors of one output that are answered. */
@@ -301,10 +320,8 @@ export const failedTestOf = ({ detail: { isGeneric, test, thrower } }: Problem):
   isGeneric && test !== undefined ? `${thrower?.file} ${test}` : undefined
 
 /** Returns whether output clearly shows a failure. For callers that do not know the exit code. */
-export function showsError(text: string): boolean {
-  const { primary } = understand({ text }).detail
-  return primary !== null && primary.weight > WEIGHT.vague && !isPassed(text.split('\n'))
-}
+export const showsError = (text: string): boolean =>
+  !isPassed(text.split('\n')) && (read({ text }).occurrences[0]?.weight ?? 0) > WEIGHT.vague
 
 export const isVague = (occurrence: Occurrence): boolean =>
   (occurrence.by === 'generic' || occurrence.by === 'whole') && occurrence.weight <= WEIGHT.vague

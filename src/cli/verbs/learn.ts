@@ -3,13 +3,13 @@ import { readGitFixes } from '../../capture/index.ts'
 import { firstChars, oneLine } from '../../common/index.ts'
 import { findRunningNode } from '../client.ts'
 import type { Flags } from '../commands.ts'
-import { findingsIn, findUnknown, type LearnedFix, type PastFinding, pastSessions, saveLearned } from '../learning.ts'
+import { findUnknown, type LearnedFix, type PastFinding, pastFindings, saveLearned } from '../learning.ts'
 import { counted, out, plain, say, show } from '../print.ts'
 import { answerTo, isAtTerminal } from '../text-editor.ts'
 
 /** Yields the fixes in past agent sessions and in this project's Git history. */
 async function* allPast(): AsyncGenerator<PastFinding> {
-  yield* findingsIn(pastSessions())
+  yield* pastFindings()
   for (const one of await readGitFixes(process.cwd())) yield { ...one, agent: 'git history', session: 0 }
 }
 

@@ -13,7 +13,7 @@ import {
   utf8Length,
 } from '../../common/index.ts'
 import { plainDeep, redact, redactDeep, redactFix, summed } from '../../privacy/safety/index.ts'
-import { beforeRedaction, outputOf, packagesNamed, readError } from '../../resolve/index.ts'
+import { importedOutputOf, outputOf, packagesNamed } from '../../resolve/index.ts'
 import { Item, pickFields, SOLUTION_FIELDS } from '../index.ts'
 import { withRisks } from './item-view.ts'
 
@@ -72,14 +72,10 @@ export function draftItem(
 
 /** Redacts a caller's input, and reads its error. That keeps its control characters, because they mark line ends. */
 function redacted({ error: output, ...fields }: DraftInput) {
-  const rest = plainDeep(fields)
+  const read = output === undefined ? undefined : (fields.imported ? importedOutputOf : outputOf)(output)
   // A wrong guess must not change the items of an export, or the examples on a page.
-  if (fields.imported) {
-    const { value, found } = redactDeep({ rest, error: output && beforeRedaction(output) })
-    return { clean: value.rest, found, read: value.error === undefined ? undefined : readError(value.error) }
-  }
-  const read = output === undefined ? undefined : outputOf(output)
-  const { value, found } = redactDeep(rest, (text) => redactFix(text, read?.secrets))
+  const redactText = fields.imported ? redact : (text: string) => redactFix(text, read?.secrets)
+  const { value, found } = redactDeep(plainDeep(fields), redactText)
   return { clean: value, found: summed([...found, ...(read?.found ?? [])]), read }
 }
 

@@ -2,13 +2,13 @@ import { isItemId, type ItemId, nodeOf, type Result, started, type Steps, waitFo
 import { runSteps } from '../../node/engine/context/index.ts'
 import { bareDocument, type SearchDocument, type SearchIndex, toDocument } from '../../resolve/index.ts'
 import { type KnowledgeStore, millisOf, readRecord, type Revision, type StoredRevision } from '../index.ts'
-import { readBody } from '../items/index.ts'
+import { readBody, readItem } from '../items/index.ts'
 import type { TriedErrors } from '../trust/index.ts'
 
 /** Revisions per batch. */
-const BATCH = 64
+const BATCH = 256
 /** Documents written in one transaction. */
-const SLICE = 16
+const SLICE = 64
 /** Documents built between two pauses. Each takes about a millisecond, and a question waits for several pauses. */
 const AT_ONCE = 2
 /** Pause after a failed pass, ticks of 100 ms. */
@@ -39,6 +39,8 @@ export interface IndexerParts {
   readonly isHeld: () => boolean
   /** Calls `resume` after the event loop has sent and read what was waiting. Absent where work takes no time. */
   readonly pause?: ((resume: () => void) => void) | undefined
+  /** Has the errors of many items read elsewhere, and then calls `resume`. Absent where work takes no time. */
+  readonly readAhead?: ((errors: readonly string[], resume: () => void) => void) | undefined
   /** Errors that an item was tried against. */
   readonly tried: (item: ItemId) => TriedErrors
   /** Called after items were indexed. */
@@ -152,7 +154,7 @@ export class Indexer {
 
   /** Indexes batch after batch until nothing is new. The index's row advances with the last slice of each batch. */
   *#follow(): Steps<void> {
-    const { heads: readHeads, isHeld, onIndexed, search, store } = this.#parts
+    const { heads: readHeads, isHeld, onIndexed, readAhead, search, store } = this.#parts
     while (!isHeld()) {
       this.#again = false
       /** The first row of each item in this batch. */
@@ -172,6 +174,7 @@ export class Indexer {
         last = arrived.at(-1)?.row ?? last
       }
       const heads = yield* readHeads(items)
+      if (readAhead && heads.length > SLICE) yield (resume) => readAhead(heads.flatMap(errorOf), resume)
       const held = new Set<string>(heads.map(({ revision }) => revision.item))
       // An erasure may leave an item without any version.
       const erased = this.#renewing.filter((item) => !held.has(item))
@@ -216,6 +219,8 @@ function subjectOf({ body, deleted, item }: Revision): ItemId | undefined {
   const record = readRecord(item, body)
   return record?.kind === 'outcome' && record.met ? record.item : undefined
 }
+
+const errorOf = ({ revision }: StoredRevision): readonly string[] => [readItem(revision)?.error?.sample ?? []].flat()
 
 function* split(
   heads: readonly StoredRevision[],

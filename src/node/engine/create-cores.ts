@@ -90,6 +90,7 @@ export function createCores(
     search: parts.search,
     row: parts.indexedRow,
     pause: parts.pause,
+    readAhead: parts.readAhead,
     isHeld: () => replica.missing > INDEX_PAUSE_MISSING,
     onError: (text) => loop.note('warn', `the search index is incomplete: ${text}`),
     tried: (item) => trust.tried(item),

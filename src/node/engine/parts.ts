@@ -89,6 +89,8 @@ export interface EngineParts extends ErasedStores {
   readonly reporter?: Reporter | undefined
   /** Calls `resume` in the next turn of the event loop. Absent in simulations, where work takes no time. */
   readonly pause?: (resume: () => void) => void
+  /** Has other threads read the errors of items that are about to be indexed. */
+  readonly readAhead?: (errors: readonly string[], resume: () => void) => void
   /** Called before an input that needs the elapsed time delivered first: see `Ticker`. */
   readonly catchUp?: () => void
   /** Called after each input, which may change `beatMs` and `idleTicks`. */

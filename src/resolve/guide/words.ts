@@ -82,9 +82,11 @@ export function wordsIn(text: string): readonly Word[] {
   return [...Map.groupBy(found, ({ key }) => key).values()].flatMap(([first]) => first ?? [])
 }
 
+const FIRST_WORDS = new Set(NAMES.keys().flatMap((name) => name.split(' ').slice(0, -1).slice(0, 1)))
+
 /** Returns the longest known phrase at this position, or the single word there. */
 function phraseAt(tokens: readonly string[], at: number): readonly string[] {
-  const phrase = tokens.slice(at, at + PHRASE_WORDS_MAX)
+  const phrase = tokens.slice(at, at + (FIRST_WORDS.has(stemmed(tokens[at] ?? '')) ? PHRASE_WORDS_MAX : 1))
   const stems = stemsOf(phrase)
   while (phrase.length > 1 && !NAMES.has(stems.slice(0, phrase.length).join(' '))) phrase.pop()
   return phrase

@@ -7,6 +7,7 @@ import {
   type SyntaxNode,
   type Word,
 } from 'unbash'
+import { remembering } from '../../../common/index.ts'
 import { BASE } from './classes.ts'
 import { LOSS } from './loss.ts'
 import { PROGRAMS, SQL_LOSS } from './programs.ts'
@@ -96,7 +97,10 @@ const OWN_FLAGS: ReadonlyMap<string, RegExp> = tableOf({
 const isTooLarge = (source: string): boolean =>
   source.length > COMMAND_CHARS_MAX || (source.match(/[$<>]\(|\$\[|\$\{\s/g)?.length ?? 0) > SUBSTITUTIONS_MAX
 
-export function riskOf(command: string): Risk {
+/** Cached, because each reader of a command asks again. */
+export const riskOf = remembering(readRisk, { charsMax: 8_000, totalMax: 200_000 })
+
+function readRisk(command: string): Risk {
   if (isTooLarge(command)) return 'destructive'
   innerCount = 0
   charsLeft = READS_MAX * command.length + SPARE_CHARS

@@ -143,8 +143,8 @@ longTest('another node imports every exported line, and repeating it changes not
 
 longTest('while the index is built again, an export waits or fails, and lists and answers say so', async () => {
   const bench = realGateway({ faults: { ...NO_FAULTS, indexMsMax: 1_500 } })
-  const notes = Array.from({ length: 250 }, (_, n) => `{"text":"note ${n}"}`)
-  assert.equal((await post(bench, notes.join('\n'))).json<Taken>().added, 250)
+  const notes = Array.from({ length: 1_000 }, (_, n) => `{"text":"note ${n}"}`)
+  assert.equal((await post(bench, notes.join('\n'))).json<Taken>().added, 1_000)
   // A simulated node loses its index with each start.
   bench.world.stop('a').restart('a').run(1)
   const lags = async (): Promise<readonly (number | undefined)[]> =>
@@ -159,7 +159,7 @@ longTest('while the index is built again, an export waits or fails, and lists an
 
   const early = await bench.send('GET', '/v1/knowledge')
   assert.deepEqual([early.statusCode, early.json<{ code: string }>().code], [503, 'SWARM_INDEXING'])
-  assert.equal((await bench.send('GET', '/v1/knowledge')).body.trimEnd().split('\n').length, 250)
+  assert.equal((await bench.send('GET', '/v1/knowledge')).body.trimEnd().split('\n').length, 1_000)
   assert.deepEqual(await lags(), [undefined, undefined, undefined])
 })
 
