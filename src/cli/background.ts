@@ -29,8 +29,11 @@ const ORPHAN = ['/bin/sh', '-c', '"$@" &', 'sh'] as const
 const FOREIGN_SECRET = /^(?!MCP_SWARM_).*_(?:KEY|PASSWORD|SECRET|TOKEN)$/
 /** Limits the arenas of glibc, each of which keeps its freed memory. `bin/mcp-swarm` sets this for `start`. */
 const FEW_ARENAS = { MALLOC_ARENA_MAX: '2' }
-/** Limits V8's space for new objects, as `bin/mcp-swarm` does. More would cost 50 MiB, and gain no speed. */
-const SMALL_NURSERY = '--max-semi-space-size=8'
+/**
+ * V8's flags for a node, as in `bin/mcp-swarm`. More space for new objects would cost 50 MiB, and gain no speed. Patterns that
+ * are interpreted before they are compiled make a first answer take 40 % longer.
+ */
+const NODE_FLAGS = ['--max-semi-space-size=8', '--no-regexp-tier-up']
 
 /** A word of NODE_OPTIONS, with the next one if it is a flag that loads a module. The group is that module. */
 const NODE_OPTION =
@@ -51,7 +54,7 @@ export function spawnDetached(
   variables: NodeJS.ProcessEnv = {},
 ): () => boolean {
   const handle = openLog(startLog(node), args)
-  const command = [...ownCommand(SMALL_NURSERY), ...args, RESTART_FLAG]
+  const command = [...ownCommand(...NODE_FLAGS), ...args, RESTART_FLAG]
   const [program = '', ...rest] = process.platform === 'win32' ? command : [...ORPHAN, ...command]
   const env = Object.fromEntries(
     Object.entries({ ...FEW_ARENAS, ...process.env, ...variables }).filter(([name]) => !FOREIGN_SECRET.test(name)),

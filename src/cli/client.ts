@@ -20,6 +20,7 @@ import {
   SwarmError,
 } from '../common/index.ts'
 import {
+  caller,
   findOtherMachine,
   hasHiddenHolder,
   type Holder,
@@ -107,7 +108,7 @@ export interface LocalNode {
   readonly ifDenied?: StatePaths
 }
 
-export const stateOf = ({ stateDir }: Common): StatePaths => statePaths(process.env, stateDir)
+export const stateOf = ({ stateDir }: Common): StatePaths => statePaths(caller().env, stateDir)
 
 /** Returns every node with a folder here, running or not. */
 export const listKnownNodes = (state: StatePaths): readonly LocalNode[] =>
@@ -152,7 +153,7 @@ export function findImplicitFlags(common: Common): Common | undefined {
 export function pickNode(common: Common): LocalNode {
   const state = stateOf(common)
   if (common.name !== undefined) return find(state, validName(common.name))
-  const fromEnvironment = process.env['MCP_SWARM_NAME']
+  const fromEnvironment = caller().env['MCP_SWARM_NAME']
   const named = find(state, fromEnvironment || findDefaultName(state))
   if (fromEnvironment || named.holder) return named
   const known = listKnownNodes(state)
@@ -256,7 +257,7 @@ export async function findRunningNode(common: Common): Promise<LocalNode & { rea
   const state = stateOf(common)
   const { root } = state
   // A node with an unreadable folder is not picked without its name.
-  const isNamed = Boolean(common.name ?? process.env['MCP_SWARM_NAME'])
+  const isNamed = Boolean(common.name ?? caller().env['MCP_SWARM_NAME'])
   const candidates = isNamed || existsSync(node.paths.dir) ? [node] : listKnownNodes(state)
   for (const folder of [root, state.nodes, ...candidates.map(({ paths }) => paths.dir)]) refuseUnreadable(folder)
   const system = unitAt('system', common.name)
@@ -454,7 +455,7 @@ const NO_ROUTE = /^there is no address \/\S+$/
 /** Tells the node of this machine the folder of a request, and the variables that narrow what it may share. */
 export const placeHeaders = (folder = currentFolder()): Readonly<Record<string, string>> => ({
   ...(folder !== undefined && { 'mcp-swarm-folder': encodeURIComponent(folder) }),
-  ...narrowingHeaders(process.env),
+  ...narrowingHeaders(caller().env),
 })
 
 function pathOf(pattern: string, { params = {}, query = {} }: CallOptions): string {
@@ -647,7 +648,7 @@ const HEADER_CHARS_MAX = 10_000
  * values are sent.
  */
 export function environmentHeader(): Readonly<Record<string, string>> {
-  const text = Buffer.from(JSON.stringify(shellIn(process.env))).toString('base64url')
+  const text = Buffer.from(JSON.stringify(shellIn(caller().env))).toString('base64url')
   return text.length > HEADER_CHARS_MAX ? {} : { 'mcp-swarm-environment': text }
 }
 

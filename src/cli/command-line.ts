@@ -1,5 +1,5 @@
 import { codeOf, errorTable, SwarmError } from '../common/index.ts'
-import { errorJson, explained, out, outJson, printError } from './print.ts'
+import { out, printError, printFailure } from './print.ts'
 
 const NODE_MAJOR_MIN = 26
 const args = process.argv.slice(2)
@@ -83,9 +83,7 @@ function fail(thrown: unknown): void {
   hasFailed = true
   // `lost` has reported that standard output cannot be written.
   if (unwritable && codeOf(thrown) === 'SWARM_OUTPUT_FILE') return leave(1)
-  const error = explained(thrown)
-  if (own.includes('--json')) outJson(errorJson(error))
-  leave(printError(error, verbose))
+  leave(printFailure(thrown, own))
 }
 // Uncaught errors are printed like all others. A running node replaces this handler, to stop first.
 process.on('uncaughtException', fail).on('unhandledRejection', fail)

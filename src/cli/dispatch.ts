@@ -51,7 +51,7 @@ type Files = { [File in keyof typeof FILES]: Awaited<ReturnType<(typeof FILES)[F
 /** A file and one of its functions: `start.restart`. */
 export type VerbName = { [File in keyof Files]: `${File}.${keyof Files[File] & string}` }[keyof Files]
 
-/** Runs a command with its arguments and flags. Returns the exit code. */
+/** Runs a command with its arguments, its flags, its `Command` and `createProgram`. Returns the exit code. */
 export async function dispatch(verb: VerbName, given: readonly unknown[]): Promise<number> {
   const [file, name] = verb.split('.') as [keyof Files, string]
   return Reflect.get(await FILES[file](), name)(...given)

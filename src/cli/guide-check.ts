@@ -3,7 +3,7 @@ import { isAbsolute, join } from 'node:path'
 import type { Guide } from '../answer/render/index.ts'
 import type { FoundGuide } from '../answer/schemas/index.ts'
 import { firstChars, readJson, REDACTION_MARKS } from '../common/index.ts'
-import { readText } from '../common/files/index.ts'
+import { isForwarded, readText } from '../common/files/index.ts'
 import { hasComputedArgument, redactOutput, type Risk, riskOf, RISKS, worse } from '../privacy/safety/index.ts'
 import { findDotGit, findProject, removeOwnSecrets } from '../repository/index.ts'
 import { findProjectFolder } from '../repository/stack/index.ts'
@@ -62,7 +62,7 @@ interface CheckPlace {
   /** Folder of the project. */
   readonly folder: string
   /** True for `--check`. */
-  readonly isAsked?: boolean
+  readonly isAsked?: boolean | undefined
 }
 
 const SEARCH = 'git grep --untracked '
@@ -107,7 +107,7 @@ async function check(
   const msMax = risk === 'none' ? READ_MS_MAX : RUN_MS_MAX
   // Without a repository the folder may be a home directory, so only a check that was asked for searches it.
   const command = isAsked && !findDotGit(folder) ? verify.run.replaceAll(SEARCH, PLAIN_SEARCH) : verify.run
-  const { code, isLate, output } = await runIn(shell, portable(command), folder, Math.min(msMax, msLeft))
+  const { code, isLate, output } = await runIn(shell, portable(command), { folder, isAsked }, Math.min(msMax, msLeft))
   if (isLate && msLeft < msMax) return unchecked(NO_TIME)
   const lines = plain(redactOutput(removeOwnSecrets(output, folder).value).text)
     .split('\n')
@@ -157,11 +157,17 @@ function findShell(): string | undefined {
 const NO_STARTUP_FILES = { BASH_ENV: undefined, SSH_CLIENT: undefined }
 
 /** Runs a command in its own process group, so that a time-out ends everything it started. */
-async function runIn(shell: string, command: string, cwd: string, msMax: number): Promise<CheckResult> {
-  const pipes = await openPipes(true)
+async function runIn(
+  shell: string,
+  command: string,
+  { folder: cwd, isAsked }: Omit<CheckPlace, 'allowed'>,
+  msMax: number,
+): Promise<CheckResult> {
+  // Real pipes take another process, and the searches that run by themselves do without.
+  const pipes = isAsked ? await openPipes(true) : []
   const isWindows = process.platform === 'win32'
-  // Ctrl-C does not reach another process group.
-  const stopWatching = beforeSignal(() => kill())
+  // Ctrl-C does not reach another process group. The signals of a node are not those of the command.
+  const stopWatching = isForwarded() ? undefined : beforeSignal(() => kill())
   // Git's Bash unquotes its arguments by other rules than Node.js quotes them with; a variable arrives unchanged.
   const child = spawnPiped(shell, ['-c', isWindows ? 'eval "unset _MCP_SWARM_CHECK; $_MCP_SWARM_CHECK"' : command], {
     cwd,
@@ -199,7 +205,7 @@ async function runIn(shell: string, command: string, cwd: string, msMax: number)
   }, msMax)
   const end = (code: number | null, more = ''): void => {
     clearTimeout(timer)
-    stopWatching()
+    stopWatching?.()
     resolve({ code, isLate, output: `${kept.end().bytes.toString('utf8')}${more}` })
   }
   child.on('error', (error) => end(null, error.message))
@@ -287,7 +293,10 @@ export async function fitGuide({ id, starter, steps }: FoundGuide, node: LocalNo
   const folder = await findProjectFolder()
   const often = oftenFailed(node.paths.dir, id, steps)
   const [place, checked] = await Promise.all([
-    mapGuideFiles(folder),
+    mapGuideFiles(
+      folder,
+      steps.flatMap(({ files = [] }) => files),
+    ),
     starter ? checkSteps(steps, { allowed: 'none', folder, msMax: FIT_MS_MAX }) : [],
   ])
   return steps.map(({ files, n }) => ({

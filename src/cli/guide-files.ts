@@ -28,14 +28,16 @@ const SAME: readonly (readonly string[])[] = [
 const ASIDE = /(?:^|\/)(?:docs?|static|public|vendor|dist|examples?|fixtures|testing|_*mocks?_*)[/-]/
 
 /** Returns a function that finds the files of a guide, also under the names that they have here. */
-export async function mapGuideFiles(folder: string): Promise<(named: string) => PlacedFile> {
+export async function mapGuideFiles(folder: string, all: readonly string[]): Promise<(named: string) => PlacedFile> {
   const list = async (pattern?: string): Promise<readonly string[]> =>
     (await listFiles(folder, pattern)).filter((file) => !ASIDE.test(file))
-  const [files, makers] = await Promise.all([list(), list(ENTRY)])
+  const missing = all.filter((named) => !existsSync(join(folder, named)))
+  const needsEntry = missing.some((named) => ENTRY_NAMES.has(stemOf(named)))
+  const [files, makers] = await Promise.all([missing.length > 0 ? list() : [], needsEntry ? list(ENTRY) : []])
   const entries = byDepth(makers.filter((file) => !isTest(file)))
-  const folders = new Set(files.flatMap((file) => above(file)))
+  const folders = new Set([...new Set(files.map(dirname))].flatMap((one) => above(`${one}/file`)))
   return (named) => {
-    const found = existsSync(join(folder, named))
+    const found = !missing.includes(named)
       ? named
       : extname(named) === ''
         ? folderLike(named, folders)
@@ -46,7 +48,9 @@ export async function mapGuideFiles(folder: string): Promise<(named: string) => 
 
 function fileLike(named: string, files: readonly string[], entries: readonly string[]): string | undefined {
   const stem = stemOf(named)
-  const same = files.filter((file) => stemOf(file) === stem && isAlike(file, named))
+  const same = files.filter(
+    (file) => file.toLowerCase().includes(stem) && stemOf(file) === stem && isAlike(file, named),
+  )
   const isEntry = ENTRY_NAMES.has(stem)
   return byDepth(same)[0] ?? (isEntry ? entries.find((file) => isAlike(file, named)) : undefined)
 }

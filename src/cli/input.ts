@@ -1,5 +1,8 @@
 import { createReadStream, existsSync, openSync, statSync } from 'node:fs'
+import { resolve } from 'node:path'
 import { asUtf8, codeOf, decodeConsole, decodeText, isBinary, momentOf, SwarmError } from '../common/index.ts'
+import { caller } from '../common/files/index.ts'
+import { currentFolder } from '../repository/index.ts'
 import { say, wrongUsage } from './print.ts'
 
 /**
@@ -56,15 +59,21 @@ export class HeadAndTail {
 /** One word that can only be a file name. */
 const FILE = /^(?:[\w.~-]*\/)*[\w.-]+\.(?:log|txt|out|err|json|md)$/
 
-/** Returns whether a word names existing input. The bare name of a folder, such as `prisma`, is a question. */
-const isPath = (word: string): boolean => existsSync(word) && (/[/\\]/.test(word) || !statSync(word).isDirectory())
+/** Returns whether the only word names existing input. The bare name of a folder, such as `prisma`, is a question. */
+export function namesFile([word, other]: readonly string[]): boolean {
+  if (!word || other !== undefined) return false
+  // The files of these folders differ from process to process.
+  if (/^\/(?:dev|proc)\/\S+$/.test(word)) return true
+  const path = resolve(currentFolder() ?? '/', word)
+  return existsSync(path) && (/[/\\]/.test(word) || !statSync(path).isDirectory())
+}
 
 /** Reads the error to ask about: as words, from a named file, or from standard input. Says what it skipped. */
 export async function readError(words: readonly string[], file: string | undefined): Promise<TextInput> {
   if (words.length > 0 && file !== undefined)
     throw wrongUsage('the error is given both as text and as a file', 'Use one of them.')
   const [word] = words
-  if (word === undefined || (words.length === 1 && (word === '-' || isPath(word)))) {
+  if (word === undefined || (words.length === 1 && word === '-') || namesFile(words)) {
     const input = await readInput(word ?? file)
     if (input.droppedBytes > 0)
       say(`the input is large: ${(input.droppedBytes / 1048576).toFixed(0)} MiB in its middle were skipped`)
@@ -88,7 +97,7 @@ export async function readInput(
   kind: 'console' | 'document' = 'console',
 ): Promise<TextInput> {
   const file = named === '-' ? undefined : named
-  if (file === undefined && process.stdin.isTTY)
+  if (file === undefined && caller().stdin.isTTY)
     throw new SwarmError(
       'SWARM_EMPTY_INPUT',
       'no text is given, and nothing is piped in',
@@ -99,7 +108,7 @@ export async function readInput(
   const hint = setTimeout(() => say('waiting for the piped input; Ctrl-C cancels'), HINT_MS)
   try {
     const stream: AsyncIterable<Buffer> =
-      file === undefined ? process.stdin : createReadStream('', { fd: openSync(file, 'r') })
+      file === undefined ? caller().stdin : createReadStream('', { fd: openSync(file, 'r') })
     for await (const chunk of asUtf8(stream)) {
       clearTimeout(hint)
       kept.push(chunk)

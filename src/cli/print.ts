@@ -13,17 +13,22 @@ import {
   RecentMap,
   SwarmError,
 } from '../common/index.ts'
+import { caller, type Output } from '../common/files/index.ts'
 
 type Style = Parameters<typeof styleText>[0]
 
-/** Colours the text when that stream is a terminal and NO_COLOR is not set. */
-export const paint = (style: Style, text: string, stream: NodeJS.WriteStream = process.stdout): string =>
-  styleText(style, text, { stream })
+/** Colours the text when that stream is a terminal and NO_COLOR is not set, or with FORCE_COLOR. */
+export function paint(style: Style, text: string, stream: Output = caller().stdout): string {
+  const { env } = caller()
+  const mayPaint = stream.isTTY || env['FORCE_COLOR'] !== undefined
+  const hasColours = mayPaint && process.getBuiltinModule('node:tty').WriteStream.prototype.hasColors(16, env)
+  return hasColours ? styleText(style, text, { validateStream: false }) : text
+}
 
 export const dim = (text: string): string => paint('dim', text)
 
 /** Describes an output stream to the functions of `render`. */
-export const terminal = (stream: NodeJS.WriteStream = process.stdout): Terminal => ({
+export const terminal = (stream: Output = caller().stdout): Terminal => ({
   now: Date.now(),
   paint: (style, text) => paint(style, text, stream),
 })
@@ -36,7 +41,7 @@ const HASH_COMMAND = /##(?=\w*\[)/g
 const COLON_COMMAND = /^[^\S\r\n]*:(?=:.*::)/gm
 
 /** Returns whether a runner may read the output. A container in a build may lack the variables, so `ci` counts too. */
-const isInBuild = (): boolean => process.argv[2] === 'ci' || BUILD_VARIABLES.some((name) => process.env[name])
+const isInBuild = (): boolean => process.argv[2] === 'ci' || BUILD_VARIABLES.some((name) => caller().env[name])
 
 /**
  * Puts a space into anything that the runner of a build would execute, since a fix may have any text. An invisible
@@ -45,15 +50,15 @@ const isInBuild = (): boolean => process.argv[2] === 'ci' || BUILD_VARIABLES.som
 export const inert = (text: string): string =>
   isInBuild() ? text.replaceAll(HASH_COMMAND, '## ').replaceAll(COLON_COMMAND, '$& ') : text
 
-export const out = (text: string): void => void process.stdout.write(`${inert(text)}\n`)
-export const say = (text: string): void => void process.stderr.write(`${inert(text)}\n`)
+export const out = (text: string): void => void caller().stdout.write(`${inert(text)}\n`)
+export const say = (text: string): void => void caller().stderr.write(`${inert(text)}\n`)
 /** The latest warnings of this process, which a command compares with those of the node that it starts. */
 export const warned = new RecentMap<string, true>(20)
 export function warn(text: string): void {
   warned.set(text, true)
-  say(`${paint('yellow', '!', process.stderr)} ${text}`)
+  say(`${paint('yellow', '!', caller().stderr)} ${text}`)
 }
-export const outJson = (value: unknown): void => out(jsonText(value, process.stdout.isTTY ? 2 : undefined))
+export const outJson = (value: unknown): void => out(jsonText(value, caller().stdout.isTTY ? 2 : undefined))
 
 /** Returns JSON in which a runner finds no command. An escape keeps the value, unlike the space of `inert`. */
 export const jsonText = (value: unknown, indent?: number): string =>
@@ -187,12 +192,19 @@ export function printError(thrown: unknown, verbose = false): number {
   const error = asSwarmError(thrown)
   // "The command line is not valid" adds nothing to "unknown command 'edti'".
   const text = error.code === 'SWARM_USAGE' ? error.why : error.message
-  say(`${paint('red', 'error', process.stderr)}: ${plain(text)}`)
+  say(`${paint('red', 'error', caller().stderr)}: ${plain(text)}`)
   const next = error.next ?? (verbose ? undefined : LOOK_CLOSER)
   if (next) say(`  next: ${plain(next)}`)
-  say(paint('dim', `  code: ${error.code}`, process.stderr))
+  say(paint('dim', `  code: ${error.code}`, caller().stderr))
   if (verbose) say(error.cause instanceof Error ? (error.cause.stack ?? '') : (error.stack ?? ''))
   return error.exit
+}
+
+/** Prints the error that ends a command with these arguments. Returns the exit code. */
+export function printFailure(thrown: unknown, args: readonly string[]): number {
+  const error = explained(thrown)
+  if (args.includes('--json')) outJson(errorJson(error))
+  return printError(error, args.includes('--verbose'))
 }
 
 /** Advice for an argument that is empty or missing. */

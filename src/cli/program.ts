@@ -1,6 +1,7 @@
 import type { EventEmitter } from 'node:events'
 import { type Argument, Command, type CommanderError, Option } from 'commander'
 import { nearest, type SwarmError } from '../common/index.ts'
+import { caller } from '../common/files/index.ts'
 import { findImplicitFlags } from './client.ts'
 import { COMMANDS, type CommandRow } from './commands.ts'
 import { dispatch, type VerbName } from './dispatch.ts'
@@ -24,7 +25,7 @@ export function createProgram(only?: string): Command {
     .option('--verbose', 'print the stack of an error')
     .helpCommand(true)
     // Errors are thrown, and printed like all others; subcommands inherit both.
-    .configureOutput({ outputError: () => {} })
+    .configureOutput({ outputError: () => {}, writeOut: (text) => caller().stdout.write(text) })
     .exitOverride()
     .enablePositionalOptions()
     .configureHelp(SHORT_HELP)
@@ -65,7 +66,7 @@ function add(program: Command, { about, group, parts, usage, verb }: CommandRow<
       )
         throw wrongUsage('the path is empty', UNSET_VARIABLE)
       if (!FOR_ALL_FOLDERS.test(verb)) Object.assign(command.opts(), findImplicitFlags(command.opts()))
-      process.exitCode = await dispatch(verb, given).catch((error: unknown) => {
+      caller().exitCode = await dispatch(verb, [...given, createProgram]).catch((error: unknown) => {
         throw inFlagTerms(error, command)
       })
     })

@@ -1,10 +1,12 @@
+import { caller, type Output } from '../common/files/index.ts'
+
 /** Interval of updates, and delay before the first one, so that short work shows none. Milliseconds. */
 const EVERY_MS = 500
 
 /** Shows the progress of long work on one line, if the stream is a terminal. */
 export function progress(
   textOf: (lines: number) => string,
-  stream: Pick<NodeJS.WriteStream, 'isTTY' | 'write'> = process.stderr,
+  stream: Output = caller().stderr,
   now: () => number = () => performance.now(),
 ) {
   let lines = 0
@@ -27,10 +29,18 @@ export function progress(
   }
 }
 
-/** Shows the elapsed time of a long call that reports no progress itself. */
-export async function whileWaiting<T>(text: string, work: Promise<T>): Promise<T> {
-  const shown = progress((seconds) => `${text} … ${seconds} s`)
-  const timer = setInterval(() => shown.add(1), 1_000)
+/** Shows the elapsed time of a long call. `readState` may return more about it, and is called only at a terminal. */
+export async function whileWaiting<T>(text: string, work: Promise<T>, readState?: () => Promise<string>): Promise<T> {
+  let state = ''
+  const shown = progress((seconds) => `${text} … ${seconds} s${state}`)
+  const timer = setInterval(() => {
+    shown.add(1)
+    if (caller().stderr.isTTY)
+      void readState?.().then(
+        (read) => (state = `, ${read}`),
+        () => {},
+      )
+  }, 1_000)
   try {
     return await work
   } finally {

@@ -1,3 +1,4 @@
+import { caller } from '../common/files/index.ts'
 import { findProgram } from './launcher.ts'
 
 /* How programs are started on Windows. */
@@ -13,7 +14,7 @@ export function ignoreProgramsHere(): void {
 
 /** Returns the environment for a command that the user typed: without our note of `nohup`, and that of `ignoreProgramsHere`. */
 export function usersEnvironment(): NodeJS.ProcessEnv {
-  const { _MCP_SWARM_NOHUP: _note, ...env } = process.env
+  const { _MCP_SWARM_NOHUP: _note, ...env } = caller().env
   if (env[NOT_HERE] === OUR_VALUE) delete env[NOT_HERE]
   return env
 }

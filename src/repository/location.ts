@@ -2,7 +2,7 @@ import { existsSync, realpathSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join, relative, resolve } from 'node:path'
 import { orUndefined } from '../common/index.ts'
-import { isWithin, listAncestors, readRegularFile } from '../common/files/index.ts'
+import { caller, isWithin, listAncestors, readRegularFile } from '../common/files/index.ts'
 
 /*
  * Finds the repository around a folder, without Git. Only `.git` marks one: a committed folder may look like a bare
@@ -51,7 +51,7 @@ export function findMainFolder(root: string): string {
 export const isProject = (root: string): boolean => existsSync(root) && !isWithin(root, homedir())
 
 /** Returns undefined if the current folder was deleted. */
-export const currentFolder = (): string | undefined => orUndefined(() => process.cwd())
+export const currentFolder = (): string | undefined => orUndefined(() => caller().cwd())
 
 /**
  * Resolves the symbolic links that lead to the project of a folder. Links inside the project stay, so that the project's

@@ -2,7 +2,7 @@ import { homedir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
 import { parseEnv } from 'node:util'
 import { anyOf, decodeConsole, orUndefined, type Variables } from '../common/index.ts'
-import { listAncestors, listNames, readRegularFile } from '../common/files/index.ts'
+import { caller, listAncestors, listNames, readRegularFile } from '../common/files/index.ts'
 import { currentFolder, findDotGit } from './location.ts'
 import { type SecretValues, secretValues, settingsIn, type Variable } from './secret-values.ts'
 
@@ -85,7 +85,7 @@ function readOwnSecrets(folder: string | undefined, variables: Variables): Secre
   const read = (isTemplate: boolean): readonly Variable[] =>
     files.flatMap((file) => (TEMPLATE.test(basename(file)) === isTemplate ? readVariables(file) : []))
   return secretValues(
-    [...([process.env, variables].flatMap(Object.entries) as Variable[]), ...read(false)],
+    [...([caller().env, variables].flatMap(Object.entries) as Variable[]), ...read(false)],
     read(true),
     folder,
   )
@@ -104,7 +104,7 @@ function patternOf(secret: string): RegExp {
 
 /** Returns a pattern for a home folder that has the user's name, and is in a place that redaction does not know. */
 function unusualHome(): RegExp | undefined {
-  const { HOME: home = '', LOGNAME: login = '', USER: user = login } = process.env
+  const { HOME: home = '', LOGNAME: login = '', USER: user = login } = caller().env
   const [name = ''] = user.split('@')
   if (name === '' || !basename(home).startsWith(name) || /^\/(?:home|Users|)$/.test(dirname(home))) return undefined
   return new RegExp(String.raw`(?<![\w.~-])${RegExp.escape(home.replace(/\/$/, ''))}(?![\w@-]|\.\w)`, 'g')

@@ -33,10 +33,13 @@ test('50 MB with the error at the end: the fix is found, with limited memory', a
      process.on('exit', () => writeFileSync(${JSON.stringify(peak)}, String(process.resourceUsage().maxRSS)))`,
   )
   const input = longLog(50 * MIB)
-  const { code, stderr, stdout } = await home.cli(['resolve'], { input, env: { NODE_OPTIONS: `--import=${probe}` } })
-  assert.equal(code, 0, stderr)
-  assert.match(stdout, /npm install left-pad/)
-  assert.match(stderr, /4\d MiB in its middle were skipped/)
+  // The node reads the input of the first command, and the program that of the second.
+  for (const args of [['resolve'], ['resolve', '--file', '-']]) {
+    const { code, stderr, stdout } = await home.cli(args, { input, env: { NODE_OPTIONS: `--import=${probe}` } })
+    assert.equal(code, 0, stderr)
+    assert.match(stdout, /npm install left-pad/)
+    assert.match(stderr, /4\d MiB in its middle were skipped/)
+  }
   const mib = Number(readFileSync(peak, 'utf8')) / 1024
   assert.ok(mib < PEAK_MIB_MAX, `${mib.toFixed(0)} MiB at the peak`)
 })

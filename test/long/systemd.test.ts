@@ -45,8 +45,9 @@ test('a system service', { skip }, async (t) => {
   await t.test('can use the files that root left while it was stopped', async () => {
     const script = `mcp-swarm stop ${SYSTEM}; rm /var/lib/mcp-swarm/nodes/*/*.db*; mcp-swarm restore ${SYSTEM} /root/a.backup`
     assert.match(await output(root(script)), /next start: systemctl start mcp-swarm$/m)
-    const asked = `systemctl start mcp-swarm; mcp-swarm resolve ${SYSTEM} "Error: the widget cache is corrupt"`
-    assert.match(await output(root(asked)), /Remove \.widget/)
+    await output(root('systemctl start mcp-swarm'))
+    const asked = `mcp-swarm resolve ${SYSTEM} "Error: the widget cache is corrupt"`
+    await until('the backup is restored', async () => (await root(asked)).stdout.includes('Remove .widget'))
   })
 
   await t.test("is not configured in root's settings file", async () => {

@@ -15,7 +15,7 @@ import { type Listener, questionOf, textsFor } from './texts.ts'
 /** The deadline of an answer; the agent waits 300 ms in all. Later findings go with its next event. Milliseconds. */
 const ANSWER_MS = 200
 
-/** Errors to warm up with, like those of built-in fixes. V8 compiles a pattern to machine code at its second use. */
+/** Errors to warm up with, like those of built-in fixes. */
 const SAMPLES = ["Error: Cannot find module 'warm-up'\n    at run (/app/a.js:1:1)", 'sh: 1: warm-up: not found']
 
 /** Loads the built-in fixes by asking sample questions: a cold node is too slow for a hook's time-out. */

@@ -414,7 +414,9 @@ export async function restore(file: string, flags: Flags<'restore'>): Promise<nu
     const body = { file: at, from_another_swarm: anySwarm, private: flags.private }
     return call(node, 'POST /v1/restore', { body, timeoutMs: BACKUP_MS_MAX })
   })
-  const reply = await whileWaiting('restoring', restoring)
+  const readState = async (): Promise<string> =>
+    `${counted((await call(node, 'GET /v1/status')).knowledge.items, 'item')} so far`
+  const reply = await whileWaiting('restoring', restoring, readState)
   const { swarm } = await call(node, 'GET /v1/status')
   return show(
     flags,

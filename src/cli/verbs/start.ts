@@ -51,6 +51,7 @@ import {
 } from '../client.ts'
 import type { Flags } from '../commands.ts'
 import { flagText } from '../flags.ts'
+import { type CreateProgram, serveLaunchers } from '../forwarded.ts'
 import { keepHeapSmall } from '../heap.ts'
 import { ignoresHangup } from '../launcher.ts'
 import { refuseForeignFolder } from '../own-files.ts'
@@ -76,7 +77,7 @@ const DECIDING = ['with', 'api.listen', 'swarm.hosts', 'discovery.bootstrap']
 /** Time to wait for the node's search for other swarms, which takes a second unless one does not answer. Milliseconds. */
 const SEARCH_MS_MAX = 3_000
 
-export async function start(flags: Flags<'start'>): Promise<number> {
+export async function start(flags: Flags<'start'>, _command: unknown, createProgram: CreateProgram): Promise<number> {
   const loaded = await configHere(settingsOf(flags), flags)
   const { config } = loaded
   for (const text of [...misspelt(process.env), ...findUnreadFiles(process.env)]) warn(text)
@@ -126,7 +127,7 @@ export async function start(flags: Flags<'start'>): Promise<number> {
   }
   const began = performance.now()
   const node = await run()
-  const stopped = untilStopped(node, run, catchSignals(), flags)
+  const stopped = untilStopped(node, run, catchSignals(), flags).finally(serveLaunchers(local.paths, createProgram))
   // Node.js would keep the compiled code in memory until the exit, and lose it if the node is killed.
   flushCompileCache()
   saveSettings(local.paths, settings, name === findDefaultName(state))

@@ -1,4 +1,5 @@
 export { listNames, makeDirectory, readRegularFile, readText, readTextIfThere, tryRemove } from './basics.ts'
+export { actFor, type CallingProcess, caller, isForwarded, type Output } from './caller.ts'
 export { lockFile } from './edit-lock.ts'
 export { listStateDirsElsewhere, noteStateDir } from './elsewhere.ts'
 export { checkFileToWrite, draftPath, outputError, replaceFile } from './file-to-write.ts'

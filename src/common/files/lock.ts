@@ -15,6 +15,7 @@ import { hostname, uptime } from 'node:os'
 import { dirname, join } from 'node:path'
 import { codeOf, fields, orUndefined, readJson, SwarmError } from '../index.ts'
 import { readText, tryRemove } from './basics.ts'
+import { caller } from './caller.ts'
 import { nodeFlags, type NodePaths } from './paths.ts'
 import { createSecret } from './secret-file.ts'
 
@@ -69,7 +70,7 @@ export function isRunning(pid: number): boolean {
 }
 
 const isAlive = ({ pid, started }: Holder): boolean =>
-  pid !== process.pid && isRunning(pid) && (started === '' || startOf(pid) === started)
+  pid !== caller().pid && isRunning(pid) && (started === '' || startOf(pid) === started)
 
 /** Returns whether a lock was copied with its folder: the same text is still at `original`, in another folder. */
 function isCopy(file: string, text: string, original = file): boolean {

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
 import { fields, orUndefined, shellWord, shortHash } from '../index.ts'
+import { caller } from './caller.ts'
 
 /** The kernel's limit for the path of a Unix socket, without the final zero byte (Linux 108, macOS 104). */
 const SOCKET_PATH_MAX = 103
@@ -172,6 +173,8 @@ export function nodePaths(state: StatePaths, name: string) {
     restoreFirst: inDir('restore.first'),
     /** The process and the socket of a node whose socket is not in this folder. */
     address: inDir(ADDRESS),
+    /** The socket on which the node runs commands for the launcher. */
+    commands: inDir('cli.sock'),
     get socket(): string {
       return findSocket(dir)
     },
@@ -226,7 +229,7 @@ function findSocket(dir: string): string {
 export function stateDirFlag({ dir }: Pick<NodePaths, 'dir'>): string {
   const root = dirname(dirname(dir))
   try {
-    if (root === statePaths(process.env).root) return ''
+    if (root === statePaths(caller().env).root) return ''
   } catch {
     // A user without a home folder has no default.
   }

@@ -1,6 +1,6 @@
 import { basename, dirname, extname, join, resolve } from 'node:path'
 import { orUndefined } from '../../common/index.ts'
-import { listNames } from '../../common/files/index.ts'
+import { caller, listNames } from '../../common/files/index.ts'
 import { isTechnology } from '../../resolve/concepts/index.ts'
 import { readProjectFile } from '../files.ts'
 
@@ -99,7 +99,7 @@ interface Manifest {
  * Returns the languages and dependencies of the project in this folder, from the manifests here or in the nearest
  * parent folder with one, and from those of its parts. Empty when there is none; unreadable files are skipped.
  */
-export async function readStack(cwd = process.cwd()): Promise<readonly string[]> {
+export async function readStack(cwd = caller().cwd()): Promise<readonly string[]> {
   const { folder, manifests } = findManifests(cwd)
   const below = (path: string): readonly string[] =>
     listNames(join(folder, path)).flatMap((name) => (name.startsWith('.') ? [] : join(path, name)))
@@ -135,7 +135,7 @@ export async function addStack(call: string): Promise<string> {
 }
 
 /** Returns the folder of the project: the one with its manifests, else its repository, else `cwd`. */
-export const findProjectFolder = async (cwd = process.cwd()): Promise<string> => findManifests(cwd).folder
+export const findProjectFolder = async (cwd = caller().cwd()): Promise<string> => findManifests(cwd).folder
 
 function findManifests(cwd: string): { readonly folder: string; readonly manifests: readonly string[] } {
   let folder = resolve(cwd)

@@ -144,7 +144,6 @@ test('files of a guide are found under their names in this project', async (t) =
     '.pre-commit-config.yaml': '',
   })
   execFileSync('git', ['config', 'color.ui', 'always'], { cwd: folder })
-  const place = await mapGuideFiles(folder)
   const places = {
     'package.json': 'package.json',
     'src/server.js': 'server/main.ts',
@@ -163,6 +162,7 @@ test('files of a guide are found under their names in this project', async (t) =
     '.storybook/main.ts': 'new .storybook/main.ts',
     '.sops.yaml': 'new .sops.yaml',
   }
+  const place = await mapGuideFiles(folder, Object.keys(places))
   for (const [named, wanted] of Object.entries(places)) {
     const { here, isNew } = place(named)
     assert.equal(isNew ? `new ${here}` : here, wanted)
