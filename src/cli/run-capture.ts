@@ -24,7 +24,11 @@ export const START_MS_MAX = 300
 export async function announce(command: string, flags: Flags<'run'>): Promise<void> {
   if (process.env['MCP_SWARM_CAPTURE'] === 'off') return
   const body = { command: firstChars(command, COMMAND_CHARS) }
-  await call(await answeringNode(flags), 'POST /v1/runs/start', { timeoutMs: START_MS_MAX, body })
+  await call(await answeringNode(flags), 'POST /v1/runs/start', {
+    timeoutMs: START_MS_MAX,
+    headers: environmentHeader(),
+    body,
+  })
 }
 
 /** A time-out is always reported. */

@@ -25,6 +25,7 @@ export {
   readUserEmail,
 } from './history.ts'
 export { findTrackedLines, findTrackedTexts, listFiles, listIgnored, listNotCheckedOut } from './tracked.ts'
+export { beginMoment, endMoment } from './moment.ts'
 export { listEdits, readEditState } from './working-tree.ts'
 export {
   type Ancestor,

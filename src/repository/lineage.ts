@@ -1,4 +1,5 @@
 import { splitNames, tryGit } from './git.ts'
+import { oncePerMoment } from './moment.ts'
 import { listEdits } from './working-tree.ts'
 
 /* Reads on which commit the work in a checkout is based, and which commits surround that one. */
@@ -21,7 +22,8 @@ const LOCAL = ['refs/heads/main', 'refs/heads/master']
 
 /** Returns the tips of the default branch on all remotes. Without any, the local branch stands for them. */
 async function readTips(root: string): Promise<readonly string[]> {
-  const listed = await tryGit(root, ['for-each-ref', '--format=%(refname) %(objectname)', ...REMOTE, ...LOCAL])
+  const args = ['for-each-ref', '--format=%(refname) %(objectname)', ...REMOTE, ...LOCAL]
+  const listed = await oncePerMoment(root, 'tips', () => tryGit(root, args))
   const { heads, remotes = heads ?? [] } = Object.groupBy(
     listed.matchAll(/^refs\/(\w+)\S+ (\w+)$/gm),
     ([, kind = '']) => kind,

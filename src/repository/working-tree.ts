@@ -5,6 +5,7 @@ import { sha256, shortHash } from '../common/index.ts'
 import { FileCache } from './files.ts'
 import { type GitOptions, runGit } from './git.ts'
 import { findGitFolders } from './location.ts'
+import { oncePerMoment } from './moment.ts'
 
 /* Reads which files a checkout tracks, and in which it differs from its commit. */
 
@@ -82,7 +83,10 @@ export const pathsLike = ({ paths }: GitIndex, pattern: RegExp): readonly string
   paths.match(new RegExp(String.raw`(?<=\0)(?:[^\0]*/)?(?:${pattern.source})(?=\0)`, 'g')) ?? []
 
 /** Returns the state of a checkout, with that of its submodules. Rejects if Git cannot read it. */
-export async function readWorkingTree(root: string, repository?: GitOptions['repository']): Promise<WorkingTree> {
+export const readWorkingTree = (root: string, repository?: GitOptions['repository']): Promise<WorkingTree> =>
+  repository ? readTree(root, repository) : oncePerMoment(root, 'tree', () => readTree(root))
+
+async function readTree(root: string, repository?: GitOptions['repository']): Promise<WorkingTree> {
   const [own, index] = await Promise.all([readStatus(root, repository), repository ? NO_INDEX : readIndex(root)])
   const edited = new Set(own.edits.map(({ file }) => file))
   // A sparse checkout marks the files that it lacks.

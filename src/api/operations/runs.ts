@@ -1,7 +1,7 @@
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { Answer, line } from '../../answer/schemas/index.ts'
-import type { CommandRun } from '../../capture/index.ts'
+import { type CommandRun, isTrivial } from '../../capture/index.ts'
 import { shellOf } from '../../capture/runs/index.ts'
 import { badInput, INPUT_BYTES_MAX, joinLines } from '../../common/index.ts'
 import { findProject } from '../../repository/index.ts'
@@ -33,7 +33,8 @@ export const runsOperations = [
     reads: true,
     answer: {},
     handle: async ({ body, request }, { recorder }) => {
-      await recorder.starting({ ...ranOf(request, body.command), isLate: await hasLeft(request) })
+      const ran = { ...ranOf(request, body.command), isLate: await hasLeft(request) }
+      await recorder.starting(ran, placeOf(request, body.command))
       return {}
     },
   }),
@@ -60,7 +61,12 @@ export const runsOperations = [
       const place = originOf(parts, request, placeIn(request)).then((origin) => given && { ...given, origin })
       if (exit === 0) {
         const recording = parts.recorder.ended({ ran, result: 'passed', output, summary, place })
-        const [kept, ways] = await Promise.all([recording.captured, recording.ways, recording.done])
+        // Nothing is read of the project after a command such as `ls`.
+        const [kept, ways] = await Promise.all([
+          recording.captured,
+          recording.ways,
+          isTrivial(typed) || recording.done,
+        ])
         return { captured: joinLines(...ways.map(({ text }) => text), kept?.text) || undefined, draft: kept?.draft }
       }
       const answering = async () => {

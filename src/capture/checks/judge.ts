@@ -79,7 +79,8 @@ export async function judge(
   const result = { ...resultOf(report, tests, { hasPassed: false }), key }
   const evidence = evidenceFor(result, tests.slice(0, FAILED_MAX), machines)
   const [root, at] = [findRoot(folder), Date.now()]
-  const code = !evidence.isEmpty && (await readCode(root, isOfBuild ? { edits: Promise.resolve('') } : {}))
+  const code =
+    tests.length > 0 && !evidence.isEmpty && (await readCode(root, isOfBuild ? { edits: Promise.resolve('') } : {}))
   if (!code) return tests.map(unjudged)
   const hasSameCode = machines.some(({ runs }) =>
     runs.some((run) => run.head === code.head && run.edits === code.edits),

@@ -1,9 +1,19 @@
+import { setImmediate } from 'node:timers/promises'
 import type { Answer } from '../../answer/schemas/index.ts'
 import { type Clock, firstChars, shortHash } from '../../common/index.ts'
 import { relativePath } from '../../common/files/index.ts'
 import type { CommandLog, CommandResult } from '../../node/storage/index.ts'
 import { withoutKeys } from '../../privacy/safety/index.ts'
-import { findMainFolder, findProject, findRoot, readEditState, readHead } from '../../repository/index.ts'
+import {
+  beginMoment,
+  endMoment,
+  findMainFolder,
+  findProject,
+  findRoot,
+  readEditState,
+  readHead,
+  readMoves,
+} from '../../repository/index.ts'
 import { type Problem, readTests } from '../../resolve/index.ts'
 import {
   bareCommand,
@@ -28,7 +38,7 @@ import {
   shapesOf,
 } from '../checks/index.ts'
 import type { Comparison } from '../comparison/index.ts'
-import { type CommandPlace, plainCommand, readRunKey } from '../runs/index.ts'
+import { type CommandPlace, plainCommand, readFacts, readRunKey } from '../runs/index.ts'
 import { withoutFlaky } from './flaky.ts'
 import { type Obstacle, obstaclesIn } from './obstacles.ts'
 import type { SentTexts } from './sent-texts.ts'
@@ -107,15 +117,20 @@ export class Recorder {
     this.#parts = parts
   }
 
-  /** Resolves when the edits before a command are listed. */
-  async starting(ran: CommandRun): Promise<void> {
+  /** Resolves when the edits before a command are listed. With its `place`, versions and history are read while it runs. */
+  async starting(ran: CommandRun, place?: CommandPlace): Promise<void> {
+    endMoment(findRoot(ran.cwd))
     const now = { ...ran, startedAt: this.#parts.clock.now() }
     const { listed } = await this.#inTurn(ran.cwd, () => ({ listed: this.#parts.capture.starting(now) }))
     await listed.catch(this.#parts.warn)
+    const plain = place && plainCommand(place)
+    // Both keep their results for the end of the command, which reports their errors.
+    if (plain) void Promise.allSettled([readFacts(plain).facts, readMoves(findRoot(ran.cwd))])
   }
 
   /** Records a file that an agent's edit tool wrote. */
   editing(cwd: string, file: string): void {
+    endMoment(findRoot(cwd))
     this.#inTurn(cwd, () => this.#parts.capture.editing(cwd, file)).catch(this.#parts.warn)
   }
 
@@ -138,6 +153,7 @@ export class Recorder {
     })
     const done = readers.then((all) => Promise.all([all.captured, all.ways, all.done]))
     const work = { root: findRoot(cwd), done }
+    beginMoment(work.root, done)
     this.#open.add(work)
     void done.then(() => this.#open.delete(work))
     return {
@@ -183,6 +199,8 @@ export class Recorder {
     const { capture, comparison, warn, ways } = this.#parts
     const { isFiltered, output } = ended
     const [failure, place, project] = await Promise.all([ended.failure, ended.place, findProject(ended.ran.cwd)])
+    // The answer goes first: reading a long output takes a while.
+    if (failure) await setImmediate()
     const ran = { ...ended.ran, project }
     const isBack = ended.result === 'passed' && isFiltered && capture.repeats(ran, output)
     const result = isBack ? 'unclear' : ended.result

@@ -4,6 +4,7 @@ import { setImmediate } from 'node:timers/promises'
 import { listEntries } from '../files.ts'
 import { runGit, splitNames } from '../git.ts'
 import { findMainFolder, isProject } from '../location.ts'
+import { oncePerMoment } from '../moment.ts'
 import { PROJECT_FILE } from '../project-settings.ts'
 import { readIndex } from '../working-tree.ts'
 import { isSkipped, SKIPPED_FOLDERS } from './skipped.ts'
@@ -38,16 +39,12 @@ export async function findSubfolders(root: string): Promise<readonly string[]> {
   return [...found]
 }
 
-/** The running search of each project. Those who handle the same command share it. */
-const searches = new Map<string, Promise<readonly string[]>>()
-
 /**
  * Returns those of `findSubfolders` that a snapshot could copy. It runs after every command, and so cannot wait for a
  * search of ignored folders.
  */
-export function findCopiedSubfolders(root: string): Promise<readonly string[]> {
-  return searches.getOrInsertComputed(root, () => listCopied(root).finally(() => searches.delete(root)))
-}
+export const findCopiedSubfolders = (root: string): Promise<readonly string[]> =>
+  oncePerMoment(root, 'subfolders', () => listCopied(root))
 
 async function listCopied(root: string): Promise<readonly string[]> {
   if (!existsSync(join(root, '.git'))) return findSubfolders(root)

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { test, type TestContext } from 'node:test'
+import { setImmediate } from 'node:timers/promises'
 import { type Captured, type CommandRun, readSavedOutput } from '../../../../src/capture/index.ts'
 import { TEST_AGENT } from '../../../../src/common/index.ts'
 import type { ResolveInput } from '../../../../src/answer/schemas/index.ts'
@@ -247,6 +248,8 @@ async function captured(t: TestContext, event: object): Promise<string> {
   t.after(() => app.close())
   const payload = { hook_event_name: 'PostToolUse', cwd: '/shop', tool_input: { command: 'make' }, ...event }
   assert.equal((await app.inject({ method: 'POST', url: '/v1/hooks', payload })).statusCode, 200)
+  // A failure is recorded in the turn after its answer.
+  await setImmediate()
   return calls.join()
 }
 const gemini = (lines: string): object => ({
