@@ -35,19 +35,16 @@ export function hashOfTerm(term: string): number {
   return hash >>> 8
 }
 
+/** Cached, because the paths and files of a project repeat their tokens. */
+const hashesOfToken = remembering(
+  (token) => [...stemmedWords(token).map(({ stem }) => stem), ...codeNamesIn(token)].map((term) => hashOfTerm(term)),
+  { charsMax: 80, entriesMax: 20_000, totalMax: 400_000 },
+)
+
 export function hashedTerms(text: string): Terms {
   const counts = new Map<number, number>()
-  const add = (term: string, count: number): void => {
-    const hash = hashOfTerm(term)
-    counts.set(hash, (counts.get(hash) ?? 0) + count)
-  }
-  // A file repeats its tokens, so each is split once.
-  const tokens = new Map<string, number>()
-  for (const token of text.match(/[\p{L}\d_-]{2,80}/gu) ?? []) tokens.set(token, (tokens.get(token) ?? 0) + 1)
-  for (const [token, count] of tokens) {
-    for (const { stem } of stemmedWords(token)) add(stem, count)
-    for (const name of codeNamesIn(token)) add(name, count)
-  }
+  for (const token of text.match(/[\p{L}\d_-]{2,80}/gu) ?? [])
+    for (const hash of hashesOfToken(token)) counts.set(hash, (counts.get(hash) ?? 0) + 1)
   return Uint32Array.from(counts, ([hash, count]) => hash * (COUNT_MAX + 1) + Math.min(count, COUNT_MAX)).sort()
 }
 

@@ -182,6 +182,8 @@ function firstFixes(
 interface AdaptedItem {
   readonly item: Item | undefined
   readonly adaptation?: Adaptation | undefined
+  /** A built-in item as it came with the program. */
+  readonly packed?: Item
 }
 
 interface Asked extends Pick<BestMatches, 'asker' | 'declares'> {
@@ -212,7 +214,7 @@ function adaptedItem(
       item,
       detail.excerpt,
     )
-    return { item: { ...item, solution: own }, adaptation }
+    return { item: { ...item, solution: own }, adaptation, packed: builtIn.item }
   }
   // A slot may stand for a guess too.
   const safe = solution ?? withoutGuesses(item.solution, met, detail, declares)
@@ -220,8 +222,8 @@ function adaptedItem(
 }
 
 /** Screens an item after it was adapted, so that commands are judged as they will run. */
-const screened = (head: StoredRevision, { item }: AdaptedItem): SeenItem | undefined =>
-  item && viewOf(head, { error: false, item })
+const screened = (head: StoredRevision, { item, packed }: AdaptedItem): SeenItem | undefined =>
+  item && viewOf(head, { error: false, item, packed })
 
 /** Returns the band of a match. If adapting changed what it says to do, the adaptation decides instead of the ranking. */
 function bandOf({ band, builtIn, match, verdict }: WeightedMatch, adaptation?: Adaptation): Fix['band'] {

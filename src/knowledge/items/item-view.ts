@@ -45,16 +45,18 @@ const REMEMBERED = { charsMax: ITEM_BYTES_MAX, totalMax: 1_000_000 }
 
 /**
  * viewOf returns an item as a reader sees it; undefined for a deletion and for an unreadable item. `shown.item` takes
- * the place of the stored content.
+ * the place of the stored content. `shown.packed` is the built-in item that it was made of, whose texts need no screening.
  */
 export function viewOf(
   { revision }: StoredRevision,
-  shown: { readonly error: boolean; readonly item?: Item } = { error: true },
+  shown: { readonly error: boolean; readonly item?: Item; readonly packed?: Item | undefined } = { error: true },
 ) {
   if (revision.deleted || !isItemId(revision.item)) return undefined
   const parsed = shown.item ?? readItem(revision)
   if (parsed === undefined) return undefined
-  const { destructive, item, suspicious } = shown.error ? screenWhole(parsed) : screenWithoutError(parsed)
+  const { destructive, item, suspicious } = shown.packed
+    ? screen({ ...parsed, error: undefined }, new Set(textsIn(shown.packed)))
+    : (shown.error ? screenWhole : screenWithoutError)(parsed)
   const { item: id, origin } = revision
   // Fields set by this node override any of the same name in the item.
   return Object.assign({ id }, item, { id, newer: undefined, writtenBy: nodeOf(origin), destructive, suspicious })
@@ -158,12 +160,14 @@ export function readItem(revision: Revision | undefined): Item | undefined {
   return read?.is === 'item' ? read.item : undefined
 }
 
-const screenWhole = rememberingWeakly(screen)
+const screenWhole = rememberingWeakly((foreign: Item) => screen(foreign))
 const screenWithoutError = rememberingWeakly((foreign: Item) => screen({ ...foreign, error: undefined }))
 
 /** Makes an item safe to show: redacted and risk-rated by this node's own rules. */
-function screen(foreign: Item) {
-  const item = withRisks(redactDeep(plainDeep(foreign)).value)
+function screen(foreign: Item, clean?: ReadonlySet<string>) {
+  const item = withRisks(
+    redactDeep(plainDeep(foreign), (text) => (clean?.has(text) ? { text, found: [] } : redact(text))).value,
+  )
   const found = [
     ...commandsIn(item).flatMap(({ risk, run }) => (risk === 'destructive' ? [run] : [])),
     ...(item.solution?.avoid ?? []).flatMap(({ tried }) => destructiveIn(`\`${tried}\``)),
@@ -185,7 +189,7 @@ function screen(foreign: Item) {
     /** Destructive commands anywhere in the item. */
     destructive: [...new Set(found)],
     /** Reasons why the text seems to instruct agents, in words. */
-    suspicious: suspicionsIn(texts),
+    suspicious: suspicionsIn(texts.filter((text) => !clean?.has(text))),
   }
 }
 

@@ -1,4 +1,5 @@
 import {
+  appendFileSync,
   cpSync,
   existsSync,
   lstatSync,
@@ -29,6 +30,8 @@ const PACKAGES = /(?:^|\/)(?:node_modules|\.?venv|vendor)$/
 /** With this many files, the packages of the last checkout are kept for its next copy. */
 const KEPT_FILES_MIN = 2_000
 const GIT = { msMax: 600_000 }
+/** Settings of the copy: files are written on all cores. */
+const FAST_CHECKOUTS = '[checkout]\n\tworkers = 0\n'
 
 export class CheckoutCopy implements Disposable {
   /** The root of the copy, and a folder beside it that is removed with it. */
@@ -94,6 +97,7 @@ export class CheckoutCopy implements Disposable {
     const { common } = findGitFolders(from)
     writeFileSync(join(git, 'objects/info/alternates'), `${join(common, 'objects')}\n`)
     writeFileSync(join(git, 'packed-refs'), tags)
+    appendFileSync(join(git, 'config'), FAST_CHECKOUTS)
     await mirror(join(common, 'shallow'), join(git, 'shallow'), this.#mirroring)
 
     this.#naming = splitNames(naming)
