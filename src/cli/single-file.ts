@@ -25,8 +25,9 @@ function unpack(): string | undefined {
   const put = (file: string, to: string): void =>
     writeFileSync(to, new Uint8Array(getRawAsset(file)), { flush: true })
   const usual = (): string => programsIn(stateDirOf(args))
+  const temporary = (): string => join(makeTemporaryFolder(), 'program')
   const reasons: string[] = []
-  for (const parent of [usual, findTemporary]) {
+  for (const parent of [usual, temporary]) {
     try {
       const folder = makeCopy(parent(), manifest, put)
       for (const reason of reasons) console.error(`! ${reason}; the program runs from ${folder}`)
@@ -46,8 +47,6 @@ function unpack(): string | undefined {
 function refuse(why: string, next: string): undefined {
   console.error(`error: ${why}\n  next: ${next}`)
 }
-
-const findTemporary = (): string => join(makeTemporaryFolder(), 'program')
 
 function reasonOf(error: unknown): string {
   const { code, message } = error as NodeJS.ErrnoException

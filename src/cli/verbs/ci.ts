@@ -6,7 +6,13 @@ import type { Answer, Fix } from '../../answer/schemas/index.ts'
 import { readCode } from '../../capture/checks/index.ts'
 import { asSwarmError, firstChars, joinLines, projectName, shellWord } from '../../common/index.ts'
 import { relativePath } from '../../common/files/index.ts'
-import { findProject, findRoot, readProjectSettings, removeOwnSecrets } from '../../repository/index.ts'
+import {
+  currentFolder,
+  findProject,
+  findRoot,
+  readProjectSettings,
+  removeOwnSecrets,
+} from '../../repository/index.ts'
 import { readTests } from '../../resolve/index.ts'
 import { answerAlone, postToRemote } from '../alone.ts'
 import { forgetShown, keepShown, noteOf, reportSuccess } from '../ci-outcome.ts'
@@ -21,7 +27,8 @@ import { runBare } from './run.ts'
 /** Runs a build command, and annotates its failure with the known fix. It never starts a node. */
 export async function ci(words: readonly string[], flags: Flags<'ci'>): Promise<number> {
   // A build writes files into its checkout.
-  const [state, started] = [await readCode(findRoot(process.cwd())), Date.now()]
+  const folder = currentFolder()
+  const [state, started] = [folder === undefined ? undefined : await readCode(findRoot(folder)), Date.now()]
   const { code, isStopped, printed } = await runWithoutKey(words)
   // A build server masks its secrets in its log, but not in the output that this process reads.
   const [command, output] = removeOwnSecrets([words.map(shellWord).join(' '), printed()] as const).value
