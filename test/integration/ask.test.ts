@@ -66,11 +66,12 @@ test('ask answers an error, a goal or a question from fixes, guides and memories
   )
   // The built-in guide is for React.
   writeFileSync(join(home.dir, 'package.json'), '{"dependencies": {"preact": "10"}}')
-  assert.match((await home.cli(['ask', 'add dark mode'])).stdout, /^~ similar goal(?![^]*1\/5)[^]*show its steps/)
+  assert.match((await home.cli(['ask', 'add dark mode'])).stdout, /^nothing known/)
+  rmSync(join(home.dir, 'package.json'))
   assert.match(
     (await home.cli(['ask', 'npm install hangs'])).stdout,
-    /^~ no known fix, possible matches(?![^]*1\/5)[^]*show its steps/,
-    'a complaint gets fixes first, and a guide is only named',
+    /^~ no known fix, possible matches(?![^]*1\/\d)/,
+    'a complaint gets fixes, and no steps of a guide',
   )
   const page = '# Sandbox\nAsk the platform team for a dump.\n## Adding a carrier\n1. Copy dhl.ts.\n2. Register it.\n'
   writeFileSync(join(home.dir, 'handbook.md'), page)

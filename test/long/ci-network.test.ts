@@ -23,7 +23,10 @@ test('ci uses the HTTP proxy with NODE_USE_ENV_PROXY, and only then', async (t) 
     await home.cli(['ci', '--node', url, ...FAILING], {
       env: { http_proxy: url, no_proxy: '', NO_PROXY: '', NODE_USE_ENV_PROXY: use },
     })
-  assert.deepEqual(asked, ['/v1/resolve', `${url}/v1/resolve`])
+  assert.deepEqual(
+    asked.filter((one) => one.endsWith('/resolve')),
+    ['/v1/resolve', `${url}/v1/resolve`],
+  )
 })
 
 /** Listens and never accepts. Once its queue is full, Linux drops further attempts as a firewall does. */

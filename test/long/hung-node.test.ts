@@ -94,8 +94,8 @@ test('`run` reports a failure to a node that is slow with its first answer', QUI
   const paths: unknown[] = []
   const home = await homeWith(t, ({ url }, reply) => {
     paths.push(url)
-    setTimeout(() => reply.writeHead(404).end('{}'), url === '/v1/resolve' ? 6_000 : 0)
+    setTimeout(() => reply.end('{}'), url === '/v1/runs' ? 6_000 : 0)
   })
   assert.equal((await home.cli(['run', ...NODE, ...FAILS])).code, 3)
-  assert.deepEqual(paths, ['/v1/hooks', '/v1/resolve', '/v1/hooks'])
+  assert.deepEqual(paths, ['/v1/runs/start', '/v1/runs', '/v1/captures?limit=1'])
 })

@@ -694,7 +694,11 @@ longTest('nothing is kept after a checkout that was not reported, unless it only
     return shared() !== undefined
   }
   assert.deepEqual([await isKept(['HEAD~1']), await isKept(['-b', 'repair'])], [false, true])
-  assert.equal(await isKept(['--detach', 'HEAD~1'], 'git checkout --detach HEAD~1'), true, 'the command itself')
+  assert.equal(
+    await isKept(['--detach', 'HEAD~1'], 'git checkout --detach HEAD~1 && make'),
+    true,
+    'the command itself',
+  )
 })
 
 longTest('a command that repeats or silences the check is not kept as its fix', async (t) => {

@@ -158,10 +158,10 @@ test('a lockfile that an editor updates with its manifest does not hide the fix'
 })
 
 longTest('a step after a time-out is saved only beside a likely fix', async (t) => {
-  const message = 'database timed out'
-  assert.equal(await actionAfter(t, '', { message }), undefined)
-  assert.match((await actionAfter(t, '', { message, lines: ['touch db-up'] })) ?? '', /db-up`, then `make setup/)
-  assert.match((await actionAfter(t, '', { message, byHand: 'echo 2 > a.c' })) ?? '', /^Change a\.c/)
+  const timedOut = { message: 'database timed out', command: 'make schema' }
+  assert.equal(await actionAfter(t, '', timedOut), undefined)
+  assert.match((await actionAfter(t, '', { ...timedOut, lines: ['touch db-up'] })) ?? '', /db-up`, then `make schema/)
+  assert.match((await actionAfter(t, '', { ...timedOut, byHand: 'echo 2 > a.c' })) ?? '', /^Change a\.c/)
 })
 
 for (const [script, options] of [

@@ -1,6 +1,15 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { globSync, mkdirSync, mkdtempSync, realpathSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
+import {
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  realpathSync,
+  readFileSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
@@ -59,6 +68,7 @@ longTest('nothing of a subfolder in which capture is off is copied or shared', a
   git('init', '-q')
   git('add', '--all')
   write('acme/new.js', 'Initech\n')
+  write('web/new.js', 'two\n')
   for (const name of ['tariff.js', 'new.js', '.mcp-swarm.yaml']) utimesSync(join(root, 'acme', name), 1, 1)
   const clock = new HandClock()
   // Ahead of the change times of files, which a test cannot set.
@@ -79,7 +89,7 @@ longTest('nothing of a subfolder in which capture is off is copied or shared', a
     await capture.passed(ran('make schema'))
     return (await capture.passed(ran('make'))) !== undefined
   }
-  // An open failure keeps the repository of the snapshots.
+  // An open failure keeps the copies of its snapshot.
   const open = { command: 'npm test', cwd: join(root, 'web'), agent: 'test' }
   await capture.failed(open, 'Error', { problem: { message: 'Error' }, fixes: [] } as never)
   assert.equal(await isKept('.', 'Error'), false)
@@ -93,9 +103,9 @@ longTest('nothing of a subfolder in which capture is off is copied or shared', a
   }
   assert.equal(await isKept('web', 'Error', edit), false, 'the fix would lack the edit')
   assert.equal(await isKept('web', 'Error in ../late/a.js', () => write('late/.mcp-swarm.yaml', OFF)), false)
-  const [snapshots = ''] = globSync(join(top, 'snapshots/*'))
-  rmSync(join(snapshots, 'objects/info/alternates'))
-  assert.doesNotMatch(git('--git-dir', snapshots, 'cat-file', '--batch-all-objects', '--batch'), /Initech|tariff/)
+  const copies = globSync(join(top, 'snapshots/*/*')).map((file) => readFileSync(file, 'utf8'))
+  assert.notEqual(copies.length, 0)
+  assert.doesNotMatch(copies.join(), /Initech/)
 })
 
 test('the setting of another project applies to a command that has a path into it', (t) => {
