@@ -1,4 +1,4 @@
-# In the project's root folder: docker build -f deploy/Dockerfile -t mcp-swarm:0.3.0 .
+# In the project's root folder: docker build -f deploy/Dockerfile -t mcp-swarm:0.4.0 .
 FROM node:26-bookworm-slim AS build
 WORKDIR /source
 COPY . .

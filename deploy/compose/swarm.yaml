@@ -1,9 +1,9 @@
 # Three nodes, and PostgreSQL with pgvector for their memory. See ../README.md for the two secrets.
-# Builds the image from this clone. To use another one: NODE_IMAGE=registry.example/mcp-swarm:0.3.0 docker compose …
+# Builds the image from this clone. To use another one: NODE_IMAGE=registry.example/mcp-swarm:0.4.0 docker compose …
 name: mcp-swarm
 
 x-node: &node
-  image: ${NODE_IMAGE:-mcp-swarm:0.3.0}
+  image: ${NODE_IMAGE:-mcp-swarm:0.4.0}
   build:
     context: ../..
     dockerfile: deploy/Dockerfile

@@ -216,7 +216,7 @@ A detached node writes its output to node.log.start in its folder. To change fla
 $ mcp-swarm start
 ● gamma started in 0.9 s  role auto · http://127.0.0.1:7700 · 12D3Ko…TRLagd
   looking for other nodes on this network; Ctrl-C stops; machines that ask to join: mcp-swarm nodes pending
-● found beta  role auto, version 0.3.0
+● found beta  role auto, version 0.4.0
 
 $ mcp-swarm start --detach`,
   restart: `Keeps the flags and variables that the node was started with, and reads settings files again. A node that does not stop within 15 s is killed. If the node does not start with the new flags, it is started with the earlier ones.
@@ -242,7 +242,7 @@ $ mcp-swarm service install
 $ mcp-swarm status
 ● alpha  serving
   role       auto
-  up         5 s, version 0.3.0, process 15631
+  up         5 s, version 0.4.0, process 15631
   swarm      2 nodes, 39530a11506e
   leader     beta
   raft       standby, follower, last heard from the leader 120 ms ago
@@ -276,7 +276,7 @@ $ mcp-swarm keys new --label "build server" --scope read --ttl 90d`,
   audit: `Each node has its own log. BY is the socket's owner, a key, a user of this machine, or a node. --since reads a time of day without Z as local time. Exit code 1: the log was changed; the line is named.
 $ mcp-swarm audit --limit 2
 TIME (UTC)            ACTION           BY      WHAT        DETAIL
-2026-11-22 17:02:42Z  node-started     user 0  alpha       version 0.3.0, process 4863
+2026-11-22 17:02:42Z  node-started     user 0  alpha       version 0.4.0, process 4863
 2026-11-22 17:02:44Z  setting-changed  owner   voters.max  set to 3`,
   jobs: `The job horizon removes deleted items for good; one node runs it for the whole swarm. Every node runs the other jobs itself: audit compares its knowledge with other nodes, fold finds duplicates among the newest 5,000 fixes, digest summarises yesterday, index and vectors build its search index.
 
@@ -286,14 +286,14 @@ This command starts fold and digest, at most once a minute. If they are still wo
 HEALTH: suspect (does not answer at the moment), dead (ended unexpectedly), left (stopped).
 $ mcp-swarm nodes
 NAME          ROLE  STANDING  STAGE    HEALTH   RTT   LAST CONTACT  ITEMS  LAG   UP   VERSION  ID
-alpha (this)  auto  member    serving  healthy  0 ms  -             1      -     4 s  0.3.0    12D3Ko…dUxEp7
-beta          auto  member    serving  healthy  3 ms  1 s ago       1      none  3 s  0.3.0    12D3Ko…r2p67C`,
+alpha (this)  auto  member    serving  healthy  0 ms  -             1      -     4 s  0.4.0    12D3Ko…dUxEp7
+beta          auto  member    serving  healthy  3 ms  1 s ago       1      none  3 s  0.4.0    12D3Ko…r2p67C`,
   'nodes remove': `For a node that will not return. --revoke also works while the node runs and without a leader, and cannot be undone: the machine needs a new identity and approval to return. The machine with swarm.key needs no approval, so run "nodes rekey" after you revoke it. --revoke hides all items of that node, unless you add --keep-items.
 $ mcp-swarm nodes remove gamma`,
   'nodes pending': `The other machine must show the same four words.
 $ mcp-swarm nodes pending
 NAME  WORDS                 ROLE  FROM                      WAITS  VERSION  ID
-beta  bullet talk few wrap  auto  /ip4/10.0.0.7/tcp/58482   4 s    0.3.0    12D3Ko…4wPy2W`,
+beta  bullet talk few wrap  auto  /ip4/10.0.0.7/tcp/58482   4 s    0.4.0    12D3Ko…4wPy2W`,
   'nodes approve': `Compare the four words first. Edits and deletions of a member apply on every node. Exit code 5: this node may not admit machines.
 $ mcp-swarm nodes approve beta`,
   'nodes trust': `Also applies to the node's earlier items: its proposed changes, deletions and purges take effect. See them first with "knowledge conflicts" and "purge".

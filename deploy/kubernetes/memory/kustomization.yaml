@@ -9,7 +9,7 @@ resources:
 images:
   - name: mcp-swarm
     newName: registry.example/mcp-swarm
-    newTag: 0.3.0
+    newTag: 0.4.0
 
 secretGenerator:
   - name: memory-postgres
