@@ -633,6 +633,8 @@ async function untilStopped(
       say(`${node.paths.dir} was mounted again, so this node ends. Confirmed writes are on disk; start the node`)
       process.exit(1)
     }
+    // At the exit it would be written after the lock is released, when a user may be deleting the folder.
+    flushCompileCache()
     await node.stop()
     if (end === 'signal') return 0
     if (end) {
