@@ -54,7 +54,7 @@ const LINES_ABOVE_MIN = 40
 
 /** Returns whether the primary error of some regions is clear, and has nothing to do with the lines that were left out. */
 function explains({ cleaned: { origins }, occurrences: [primary] }: Parsed): boolean {
-  if (!primary || primary.weight <= WEIGHT.labelled || !mayBeCause(primary)) return false
+  if (!primary || primary.weight < WEIGHT.typed || !mayBeCause(primary)) return false
   const [above, own] = [origins[primary.start - LINES_ABOVE_MIN], origins[primary.start] ?? 0]
   return above !== undefined && above < own && own - above <= 2 * LINES_ABOVE_MIN
 }
