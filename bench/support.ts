@@ -94,7 +94,7 @@ export function printFigures(title: string, about: string, figures: readonly Fig
         samples.length < 100 ? '' : digits(quantile(samples, 0.99)),
         `${digits(Math.min(...samples))} to ${digits(Math.max(...samples))}`,
         anchor === undefined ? '' : anchor === samples ? '1 (anchor)' : digits(middle / median(anchor)),
-        aim === undefined ? '' : `≤ ${aim} ${unit}`,
+        aim === undefined ? '' : `≤ ${digits(aim)} ${unit}`,
         aim === undefined ? '' : middle <= aim ? 'yes' : 'no',
       ]
     }),
