@@ -68,6 +68,7 @@ test('dashboard: held items, conflicts, leases and drafts', { skip: whyNoBrowser
     await ask(error, /Another version exists/)
     await answer.getByRole('link', { name: 'Choose a version' }).click()
     await page.getByRole('link', { name: 'Conflicts (1)' }).waitFor({ timeout: 10_000 })
+    await page.getByRole('button', { name: 'Keep this version' }).last().waitFor()
     assert.match(await page.getByRole('article').innerText(), /edited by gus[^]*from a guest/i)
     await page.getByRole('button', { name: 'Keep this version' }).last().click()
     await page.getByText('No conflicts').waitFor()

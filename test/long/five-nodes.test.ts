@@ -11,7 +11,7 @@ test('five nodes started at once form one swarm, which survives the loss of any 
 
   await t.test('one leader and three voters at first', async () => {
     await group.startAll(FIVE)
-    const leader = await group.agree(FIVE, 6_000)
+    const leader = await group.agree(FIVE)
     const view = await group.sees(
       leader,
       'three voters, five members',
